@@ -21,9 +21,13 @@ PUBLIC_ANVIL_KEY = "ac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2
 SETTINGS = (
     "MAX_APP_STORAGE_BYTES=600MB",
     "RATE_LIMIT_PER_MINUTE=1000000",
+    "NONCE_RATE_LIMIT_PER_MINUTE=1000000",
+    "PUBLIC_RATE_LIMIT_PER_MINUTE=1000000",
     "KMS_ALLOW_PRIVATE_PEERS=true",
     "KMS_WARM_UP_SECONDS=0",
 )
+# A node keeps 256 nonces for a wallet, so 500 callers need several.
+INSTANCES = ("app", "app-2", "app-3")
 HEAP = "1536m"
 
 
@@ -42,6 +46,7 @@ class Cluster:
     def __init__(self, links: Links, work: Path, former: Path | None, wildfly: Path | None) -> None:
         self.links, self.work = links, work
         self._former, self._wildfly = former, wildfly
+        self.is_mixed = bool(former or wildfly)
         self._processes: dict[int, subprocess.Popen[bytes]] = {}
 
     def set_up(self) -> None:
@@ -52,9 +57,11 @@ class Cluster:
         (self.work / "owner.key").write_text(PUBLIC_ANVIL_KEY)
         self._command(f"registry deploy --rpc http://{address(0)}:8545 --yes")
         self._command("registry enroll benchmark --yes")
-        self._command("init-app app")
+        for instance in INSTANCES:
+            self._command(f"init-app {instance}")
         self._command("registry enroll app --new-app --yes")
-        self._command("registry register --app 2 --identity app --yes")
+        for instance in INSTANCES:
+            self._command(f"registry register --app 2 --identity {instance} --yes")
         self.add(1, 2, 3)
         self._command("registry fund all 0.05 --yes")
         if self._wildfly:
@@ -101,6 +108,16 @@ class Cluster:
     def ticks(self, node: int) -> int:
         """Returns how many ticks a node has finished, or 1 during its first."""
         return int((self._status(node).get("last_tick") or {"number": 1})["number"])
+
+    def cpu_seconds(self, node: int) -> float:
+        """Returns the CPU time that a node's processes have used."""
+        ticks = 0
+        for status in Path("/proc").glob("[0-9]*/stat"):
+            with contextlib.suppress(OSError):
+                fields = status.read_text().rpartition(")")[2].split()
+                if int(fields[3]) == self._processes[node].pid:  # the session
+                    ticks += int(fields[11]) + int(fields[12])
+        return ticks / os.sysconf("SC_CLK_TCK")
 
     def stored_megabytes(self, node: int = 1) -> float:
         """Returns the size of a node's records."""

@@ -1,7 +1,8 @@
 """Measures the time and traffic of three nodes in different regions.
 
-It needs Linux, root, `mvn package`, and the Python client in this interpreter. All traffic stays in
-network namespaces of its own. The nodes' logs are in target/bench/regions.
+It needs Linux, root, `mvn package`, the Python client in this interpreter, and the compiled
+TypeScript client. All traffic stays in network namespaces of its own. The nodes' logs are in
+target/bench/regions.
 """
 
 import argparse
@@ -16,12 +17,14 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from callers import callers_at
 from cluster import ROOT, Cluster, wait_until
 from links import Distance, Links
 from nova_kms import NovaKms, NovaKmsError
 
 NEAR = Distance(0.08, 100)
 FAR = Distance(0.2, 10)
+FAR_AND_WIDE = Distance(0.2, 100)
 SLOW = Distance(0.2, 5)
 SLOWEST = Distance(0.2, 2)
 LARGE_BYTES = 780_000
@@ -33,7 +36,7 @@ POLICY = {
     "budgets": {"day": {"max": 10**12, "seconds": 86_400}},
     "allow": [{"transaction": RULE}],
 }
-PARTS = ("trips", "large", "silent", "restart", "empty", "join")
+PARTS = ("trips", "callers", "cpu", "large", "silent", "restart", "empty", "join")
 
 
 def report(what: str, distance: Distance, result: str) -> None:
@@ -78,6 +81,31 @@ def measure_round_trips(cluster: Cluster) -> None:
     ):
         trips = median_seconds(cluster, call, callers) / FAR.round_trip
         report(what, FAR, f"{trips:.2f} round trips")
+
+
+def measure_callers(cluster: Cluster, node: int) -> None:
+    """Compares 500 callers that wait for distant members with 500 that do not."""
+    cluster.links.spread(None)
+    with callers_at(cluster, node) as run:
+        run("fresh", 500, 2)
+        for what, call, baseline in (("fresh reads", "fresh", "own"), ("puts", "put", "put")):
+            cluster.links.spread(None)
+            near = run(baseline, 500, 10)
+            cluster.links.spread(FAR_AND_WIDE)
+            far = run(call, 500, 10)
+            ratio = f"{near.seconds / far.seconds:.2f} of ({near})"
+            report(f"{what}, 500 callers at node {node}", FAR_AND_WIDE, f"{far}: {ratio}")
+        report("200 callers read 50 values each", FAR_AND_WIDE, str(run("fresh", 200, 50)))
+
+
+def measure_cpu(cluster: Cluster) -> None:
+    """Compares the CPU time of calls that do not wait at node 1 with that at node 2."""
+    cluster.links.spread(None)
+    with callers_at(cluster, 1) as first, callers_at(cluster, 2) as second:
+        for call in ("derive", "sign", "own"):
+            rounds = [[run(call, 8, 150).cpu_seconds for run in (first, second)] for _ in range(6)]
+            ratio = statistics.median(one / two for one, two in rounds[1:])
+            print(f"CPU time of {call}, node 1 against node 2: {ratio:.2f}", flush=True)
 
 
 def await_idle(links: Links) -> None:
@@ -144,13 +172,19 @@ def measure(cluster: Cluster, parts: list[str], megabytes: int) -> None:
     median_seconds(cluster, write(10, is_create=True), 3)
     if "trips" in parts:
         measure_round_trips(cluster)
+    if "callers" in parts:
+        for node in (1, 2) if cluster.is_mixed else (1,):
+            measure_callers(cluster, node)
+    if "cpu" in parts:
+        measure_cpu(cluster)
     if "large" in parts:
         for distance in (NEAR, FAR, SLOWEST):
             for is_create in (False, True):
                 measure_large_write(cluster, distance, is_create)
     if "silent" in parts:
         measure_silent_node(cluster)
-    fill(cluster, megabytes)
+    if {"restart", "empty", "join"} & set(parts):
+        fill(cluster, megabytes)
     if "restart" in parts:
         for distance in (NEAR, FAR):
             cluster.stop(3)

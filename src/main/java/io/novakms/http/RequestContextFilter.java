@@ -5,6 +5,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.RepeatedLines;
 import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.api.DirectRoutes.Route;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.exchange.ExchangeFilter;
 import io.novakms.http.exchange.Lazy;
 import io.novakms.http.guard.RouteTemplate;
@@ -28,6 +29,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Wraps the handling of every request that reaches this application: gives it its id, with which
@@ -103,16 +105,25 @@ public class RequestContextFilter implements Filter {
     int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
     try {
       if (route.isPresent()) {
-        ResponseWriter.write(route.get().method(), request, response);
+        ResponseWriter.write(ResponseWriter.answer(route.get().method(), request), response);
       } else {
         rest.doFilter(request, response);
       }
       status = response.getStatus();
     } finally {
       String template = route.isPresent() ? route.get().template() : RouteTemplate.of(request);
-      Optional<String> read = RouteTemplate.countedAsGet(request);
-      meters.record(
-          read.isPresent() ? "GET" : request.getMethod(), read.orElse(template), status, start);
+      ObjIntConsumer<HttpServletRequest> record =
+          (answered, result) -> {
+            Optional<String> read = RouteTemplate.countedAsGet(answered);
+            String method = read.isPresent() ? "GET" : answered.getMethod();
+            meters.record(method, read.orElse(template), result, start);
+          };
+      Optional<Deferral> deferral = Deferral.of(request);
+      if (deferral.isPresent()) {
+        deferral.get().whenAnswered(record);
+      } else {
+        record.accept(request, status);
+      }
     }
   }
 }

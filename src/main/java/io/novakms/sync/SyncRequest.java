@@ -17,7 +17,8 @@ import tools.jackson.databind.JsonNode;
  * @param envelope the body as it was sent, which {@code signature} is over
  * @param inner the decrypted body
  * @param signature the header {@code x-sync-signature}
- * @param resources what the answer may reserve
+ * @param resources reserves memory for a long answer of at most so many bytes, or throws a {@link
+ *     KmsException}
  */
 public record SyncRequest(
     VerifiedSecret secret,
@@ -26,20 +27,7 @@ public record SyncRequest(
     JsonNode envelope,
     JsonNode inner,
     Optional<String> signature,
-    Resources resources) {
-  /** What an answer reserves until it is sent. Throws a {@link KmsException} if there is none. */
-  @FunctionalInterface
-  public interface Resources extends LongConsumer {
-    /** Reserves memory for a long answer of at most {@code bytes}. */
-    @Override
-    void accept(long bytes);
-
-    /**
-     * Reserves the request's thread while a vote waits long for the disk, if threads are limited.
-     */
-    default void reserveWaitForVote() {}
-  }
-
+    LongConsumer resources) {
   /**
    * Returns the protocol number that the request states; none if its sender is native or outdated.
    */

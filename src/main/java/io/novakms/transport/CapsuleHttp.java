@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -33,6 +35,9 @@ public final class CapsuleHttp implements CapsuleTransport {
   private final Supplier<SSLSocketFactory> tls;
   private final BlockingDeque<CapsuleConnection> idle = new LinkedBlockingDeque<>(IDLE_CONNECTIONS);
 
+  /** Virtual threads are many, and the runtime's API ends for good if it runs out of open files. */
+  private final Semaphore ofVirtualThreads = new Semaphore(IDLE_CONNECTIONS, true);
+
   // The API has few paths: the head of each is written once.
   private final Map<String, byte[]> heads = new ConcurrentHashMap<>();
 
@@ -43,9 +48,32 @@ public final class CapsuleHttp implements CapsuleTransport {
     this.timeout = timeout;
   }
 
+  /** A virtual thread sends only when it needs the answer, so it waits without a connection. */
   @Override
   public Pending send(String path, Optional<byte[]> json, long limit) {
+    return Thread.currentThread().isVirtual()
+        ? () -> callInTurn(path, json, limit)
+        : sendNow(path, json, limit, System.nanoTime() + timeout.toNanos());
+  }
+
+  private Answer callInTurn(String path, Optional<byte[]> json, long limit) throws IOException {
     long end = System.nanoTime() + timeout.toNanos();
+    try {
+      if (!ofVirtualThreads.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new InterruptedIOException("no connection became free in time");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+    try {
+      return sendNow(path, json, limit, end).get();
+    } finally {
+      ofVirtualThreads.release();
+    }
+  }
+
+  private Pending sendNow(String path, Optional<byte[]> json, long limit, long end) {
     try {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedIOException("interrupted");

@@ -50,6 +50,9 @@ class FileAccessTest {
   private static final Pattern OF_OPERATORS =
       Pattern.compile("io\\.novakms\\.(admin\\..*|http\\..*\\.Admin\\w*)");
 
+  private static final Pattern DEFERRING =
+      Pattern.compile("io\\.novakms\\.http\\.api\\.(Data|Batch|Sign|PublicKey|Apps|Sync)Resource");
+
   /** The beans give the tick these files only through {@code SecretsOnLane}. */
   private static final Pattern BEHIND_A_LANE =
       Pattern.compile("io\\.novakms\\.tee\\.(SealedSecretFile|SecretsOnLane)");
@@ -75,6 +78,20 @@ class FileAccessTest {
     assertThat(FROM_OPERATORS.keySet().stream().map(unit -> unit.getOwner().getSimpleName()))
         .contains("SafetyCheck", "Backups", "NodeJournal");
     assertThat(fileAccesses(FROM_OPERATORS)).isEmpty();
+  }
+
+  /** A virtual thread that waits for a file holds its carrier thread. */
+  @Test
+  void routesOnVirtualThreadsTouchNoFile() {
+    Map<JavaCodeUnit, String> reached =
+        reachedFrom(
+            Product.CLASSES.stream()
+                .flatMap(type -> type.getMethods().stream())
+                .filter(method -> DEFERRING.matcher(method.getOwner().getName()).matches()));
+
+    assertThat(reached.keySet().stream().map(unit -> unit.getOwner().getSimpleName()))
+        .contains("DataSteps", "KeyBudgets", "DeltaHandler", "AppSecrets");
+    assertThat(fileAccesses(reached)).isEmpty();
   }
 
   @Test

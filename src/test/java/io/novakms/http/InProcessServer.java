@@ -25,7 +25,6 @@ import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.http.guard.WaitingCalls;
 import io.novakms.http.warmup.OwnRequests;
 import io.novakms.http.warmup.ScratchEntries;
 import io.novakms.keys.KeyGuard;
@@ -166,7 +165,8 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
             () -> node.authentication,
             () -> node.limits,
             () -> node.metrics,
-            () -> locks)
+            () -> locks,
+            () -> node.world)
         : ReflectionSupport.newInstance(type);
   }
 
@@ -270,7 +270,6 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.signer,
         node.nonces,
         node.audit,
-        node.metrics,
-        node.graph.bean(WaitingCalls.class));
+        node.metrics);
   }
 }

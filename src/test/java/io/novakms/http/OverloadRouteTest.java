@@ -53,17 +53,22 @@ class OverloadRouteTest extends ServedApp {
   }
 
   @Test
-  void refusalOfTheThirtyThirdRequestIsDelayed() {
+  void refusalOfTheThirtyThirdRequestOnAServerThreadIsDelayed() {
     List<MemoryBudget.Reservation> others =
         Stream.generate(OverloadRouteTest::requestInProgress).limit(32).toList();
     long start = System.nanoTime();
 
-    assertOverloaded(app.get(DATA));
+    assertOverloaded(derive());
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(450));
-    others.forEach(MemoryBudget.Reservation::close);
     assertOk(app.get(DATA));
+    others.forEach(MemoryBudget.Reservation::close);
+    assertOk(derive());
     await().atMost(Duration.ofSeconds(60)).until(() -> server.budget().taken() == 0);
+  }
+
+  private Exchange derive() {
+    return app.send("POST", "/kms/derive", object().put("path", "a"));
   }
 
   private static MemoryBudget.Reservation requestInProgress() {

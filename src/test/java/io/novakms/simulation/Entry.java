@@ -8,11 +8,17 @@ import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** The HTTP entry of one node, which writes one line to the audit log for each answer to an app. */
 final class Entry {
   /** The size of the pool that {@code server-config} sets on each server. */
   private static final int REQUEST_THREADS = 64;
+
+  /** The routes that continue on virtual threads. */
+  private static final Pattern DEFERRED =
+      Pattern.compile("/(sync|apps/.*|kms/(data.*|batch|sign|public-key))");
 
   private final Permits threads;
   private final NodeEntry routes;
@@ -27,11 +33,20 @@ final class Entry {
 
   /** Answers a request from the address {@code client}. */
   PeerHttp.Answer answer(String client, PeerHttp.Request request) {
+    if (DEFERRED.matcher(request.url().getPath()).matches()) {
+      // The request needs a thread of the server only for its dispatch.
+      onServerThread(() -> null);
+      return handle(client, request);
+    }
+    return onServerThread(() -> handle(client, request));
+  }
+
+  private <T> T onServerThread(Supplier<T> work) {
     if (!threads.tryAcquire(Duration.ofHours(1))) {
       throw new IllegalStateException("a request has waited an hour for a thread");
     }
     try {
-      return handle(client, request);
+      return work.get();
     } finally {
       threads.release();
     }

@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,16 +54,21 @@ final class ImpatientRun {
 
   /** Returns serving nodes with journals, whose rate limits refuse nothing. */
   static DataCalls cluster(long seed, int size) {
-    DataCalls calls =
-        new DataCalls(
-            seed,
-            size,
+    return cluster(seed, size, Map.of());
+  }
+
+  /** As above, with {@code more} settings. */
+  static DataCalls cluster(long seed, int size, Map<String, String> more) {
+    Map<String, String> settings =
+        new HashMap<>(
             Map.of(
                 "KMS_DATA_DIR", "/data",
                 "KMS_NODE_TICK_SECONDS", "5",
                 "CHAIN_TIMEOUT_SECONDS", "5",
                 "RATE_LIMIT_PER_MINUTE", "100000",
                 "NONCE_RATE_LIMIT_PER_MINUTE", "100000"));
+    settings.putAll(more);
+    DataCalls calls = new DataCalls(seed, size, settings);
     calls.awaitWell();
     return calls;
   }

@@ -12,10 +12,10 @@ import io.novakms.testing.Payments;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -24,15 +24,19 @@ import tools.jackson.databind.node.ObjectNode;
 /** Calls that wait for other members or a disk stop no other call, and do not act late. */
 @Tag("ci")
 class LongWaitScenesTest {
-  private static final int APPS = 4;
-  private static final int CROWD = 80;
+  private static final int CROWD = 160;
+
+  /** The smallest setting, with which 145 requests of an app can wait. */
+  private static final Map<String, String> LITTLE_MEMORY =
+      Map.of("KMS_REQUEST_MEMORY_BYTES", "16777216");
+
   private static final Payments KEY = new Payments("agent", 100, 60);
 
   @Test
-  void noKindOfWaitingCallTakesAllThreads() {
-    try (DataCalls calls = ImpatientRun.cluster(1, 3)) {
+  void noKindOfWaitingCallTakesAllMemoryOrThreads() {
+    try (DataCalls calls = ImpatientRun.cluster(1, 3, LITTLE_MEMORY)) {
       Machine node = calls.node(0);
-      List<AppClient> apps = apps(calls);
+      AppClient busy = busyApp(calls);
       ImpatientRun.cutOff(calls, 0);
       List<BiFunction<AppClient, String, Reply>> kinds =
           List.of(
@@ -43,8 +47,9 @@ class LongWaitScenesTest {
               (app, key) -> app.callAsPerson(node, "/apps/2/secrets/set", object()));
 
       for (BiFunction<AppClient, String, Reply> kind : kinds) {
-        List<CompletableFuture<Reply>> crowd = begin(calls, apps, kind);
+        List<CompletableFuture<Reply>> crowd = begin(calls, busy, CROWD, kind);
         assertDerivesPromptly(calls);
+        ok(calls.await(calls.nodes.begin(busy.process(), ZERO, () -> derive(calls, busy))));
         assertThat(crowd.stream().map(calls::await).map(Reply::message))
             .anyMatch(message -> message.contains("was not executed"));
       }
@@ -53,13 +58,17 @@ class LongWaitScenesTest {
 
   @Test
   void refusedWriteChangesNothing() {
-    try (DataCalls calls = ImpatientRun.cluster(1, 3)) {
+    try (DataCalls calls = ImpatientRun.cluster(1, 3, LITTLE_MEMORY)) {
       Machine node = calls.node(0);
-      List<AppClient> apps = apps(calls);
+      AppClient busy = busyApp(calls);
       ImpatientRun.cutOff(calls, 0);
 
       List<Integer> statuses =
-          begin(calls, apps, (app, key) -> app.call(node, "PUT", "/kms/data", value(key, "v")))
+          begin(
+                  calls,
+                  busy,
+                  CROWD,
+                  (app, key) -> app.call(node, "PUT", "/kms/data", value(key, "v")))
               .stream()
               .map(call -> calls.await(call).status())
               .toList();
@@ -72,14 +81,21 @@ class LongWaitScenesTest {
   }
 
   @Test
-  void burstOfMoreWritesThanPlacesSucceedsAcrossRegions() {
-    try (DataCalls calls = ImpatientRun.cluster(1, 3)) {
+  void fiveHundredWaitingCallsOfOneAppSucceedAcrossRegions() {
+    try (DataCalls calls =
+        ImpatientRun.cluster(1, 3, Map.of("KMS_REQUEST_MEMORY_BYTES", "67108864"))) {
       Machine node = calls.node(0);
-      List<AppClient> apps = apps(calls);
-      calls.nodes.network().spread(Duration.ofMillis(80), 100);
+      AppClient app = busyApp(calls);
+      calls.nodes.network().spread(Duration.ofMillis(200), 100);
 
       assertThat(
-              begin(calls, apps, (app, key) -> app.call(node, "PUT", "/kms/data", value(key, "v"))))
+              begin(
+                  calls,
+                  app,
+                  500,
+                  (one, key) -> one.call(node, "PUT", "/kms/data", value(key, "v"))))
+          .allMatch(call -> calls.await(call).isOk());
+      assertThat(begin(calls, app, 500, (one, key) -> one.get(node, "/kms/data?key=" + key)))
           .allMatch(call -> calls.await(call).isOk());
     }
   }
@@ -102,7 +118,7 @@ class LongWaitScenesTest {
 
       assertDerivesPromptly(calls);
 
-      assertThat(pushes.stream().map(calls::await)).containsOnly(200, 503);
+      assertThat(pushes.stream().map(calls::await)).containsOnly(200);
     }
   }
 
@@ -141,20 +157,20 @@ class LongWaitScenesTest {
     }
   }
 
-  private static List<AppClient> apps(DataCalls calls) {
-    List<AppClient> apps =
-        IntStream.range(0, APPS).mapToObj(i -> calls.nodes.app(AppId.of(10 + i))).toList();
+  private static AppClient busyApp(DataCalls calls) {
+    AppClient app = calls.nodes.app(AppId.of(10));
+    // Many small writes make one long transfer, which lengthens their wait.
+    app.waitFor(Duration.ofMinutes(2));
     calls.nodes.pass(Duration.ofSeconds(30));
-    apps.forEach(app -> calls.nodes.within(app.process(), () -> ok(derive(calls, app))));
+    calls.nodes.within(app.process(), () -> ok(derive(calls, app)));
     calls.nodes.within(calls.app.process(), () -> ok(derive(calls, calls.app)));
-    return apps;
+    return app;
   }
 
   private static List<CompletableFuture<Reply>> begin(
-      DataCalls calls, List<AppClient> apps, BiFunction<AppClient, String, Reply> call) {
+      DataCalls calls, AppClient app, int count, BiFunction<AppClient, String, Reply> call) {
     List<CompletableFuture<Reply>> crowd = new ArrayList<>();
-    for (int i = 0; i < CROWD; i++) {
-      AppClient app = apps.get(i % APPS);
+    for (int i = 0; i < count; i++) {
       String key = "key-" + i;
       crowd.add(calls.nodes.begin(app.process(), ZERO, () -> call.apply(app, key)));
     }

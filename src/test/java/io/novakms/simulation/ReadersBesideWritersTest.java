@@ -157,8 +157,7 @@ class ReadersBesideWritersTest {
             () -> {
               long called = calls.nodes.now();
               Reply reply = calls.getByDefault(node, KEY);
-              // A node lets 24 slow reads of an app wait, and the clients then try another.
-              if (reply.status() != 429 && succeeded("read", reply)) {
+              if (succeeded("read", reply)) {
                 zones.add(DataCalls.text(reply), called, calls.nodes.now());
               }
             });

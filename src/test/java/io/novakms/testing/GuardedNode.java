@@ -100,6 +100,13 @@ public final class GuardedNode {
     return node.clients.resolve(ADDRESS, List.of());
   }
 
+  /** Lets another request of {@link #APP} hold the app's whole share of the memory. */
+  public void fillShareOfApp() {
+    MemoryBudget.Reservation other = memory.begin(false);
+    other.ofApp(APP);
+    other.add(node.config.http().exchange().memoryBytes() / 8 * 3);
+  }
+
   /** Reserves all memory for requests except {@code bytes}. */
   public void leaveMemory(long bytes) {
     memory.begin(true).add(node.config.http().exchange().memoryBytes() - memory.taken() - bytes);

@@ -15,7 +15,6 @@ import io.novakms.http.exchange.RequestClient;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.http.guard.WaitingCalls;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.keys.KeyGuard;
@@ -122,8 +121,7 @@ public final class NodeEntry {
         node.signer(),
         node.nonces(),
         node.audit(),
-        node.metrics(),
-        node.bean(WaitingCalls.class));
+        node.metrics());
   }
 
   /** Answers a request from the address {@code client}. */

@@ -11,11 +11,11 @@ import io.novakms.http.api.KeyListing;
 import io.novakms.http.api.LockRequests;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.PersonGuard;
-import io.novakms.http.guard.WaitingCalls;
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.usage.UsePoll;
 import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.World;
 
 /** Builds the beans behind the wallet-signed routes of {@code node}, as CDI does in a server. */
 public record PersonBeans(NodeGraph node) {
@@ -33,7 +33,7 @@ public record PersonBeans(NodeGraph node) {
         node.audit(),
         node.metrics(),
         node.bean(LiveSettings.class),
-        node.bean(WaitingCalls.class));
+        node.bean(World.class));
   }
 
   /** Returns the check of an app's admins. */

@@ -11,8 +11,20 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +56,46 @@ class CapsuleHttpTest {
         assertThat(read.body()).asString().isEqualTo("{}");
       }
     }
+  }
+
+  @Test
+  void virtualThreadsShare32Connections() throws IOException {
+    AtomicInteger connections = new AtomicInteger();
+    CompletableFuture<Void> tee = new CompletableFuture<>();
+    try (RawServer server =
+            RawServer.answering(
+                c -> {
+                  connections.incrementAndGet();
+                  tee.join();
+                  RawServer.write(c, OK + "\r\n{}");
+                });
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      CapsuleHttp client = client(server);
+      Queue<Thread> callers = new ConcurrentLinkedQueue<>();
+      Callable<Answer> call =
+          () -> {
+            callers.add(Thread.currentThread());
+            return client.send("/", Optional.empty(), 2).get();
+          };
+      List<Future<Answer>> calls = Stream.generate(() -> threads.submit(call)).limit(40).toList();
+
+      try {
+        Awaitility.await()
+            .atMost(PLENTY)
+            .until(
+                () ->
+                    connections.get() == 32
+                        && callers.stream().filter(CapsuleHttpTest::waitsForItsTurn).count() == 8);
+      } finally {
+        tee.complete(null);
+      }
+
+      assertThat(calls).allSatisfy(one -> assertThat(one).succeedsWithin(PLENTY));
+    }
+  }
+
+  private static boolean waitsForItsTurn(Thread thread) {
+    return LockSupport.getBlocker(thread) instanceof AbstractQueuedSynchronizer;
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.metrics.NodeMetrics;
@@ -44,7 +45,7 @@ public class BatchResource {
   /** Executes a batch. It is not a transaction: each operation succeeds or fails on its own. */
   @POST
   public Response batch(@Context HttpServletRequest request) {
-    return guard.answerApp(request, "batch", this::answer);
+    return Deferral.defer(request, copy -> guard.answerApp(copy, "batch", this::answer));
   }
 
   private JsonNode answer(AuthenticatedRequest<AppCaller> request) {

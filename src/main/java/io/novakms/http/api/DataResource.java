@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import io.novakms.auth.ChannelRoute;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RouteTemplate;
@@ -50,9 +51,11 @@ public class DataResource {
   /** Lists the keys of the app; or reads a value, where the query names its key. */
   @GET
   public Response get(@Context HttpServletRequest request) {
-
-    return guard.answerAppWithoutBody(
-        request, action(request), authenticated -> listOrRead(authenticated, request));
+    return Deferral.defer(
+        request,
+        copy ->
+            guard.answerAppWithoutBody(
+                copy, action(copy), authenticated -> listOrRead(authenticated, copy)));
   }
 
   /** Reads the value whose key is in the path. The key may hold slashes. */
@@ -69,6 +72,10 @@ public class DataResource {
       // Outside a channel, this path does not have the method.
       throw new NotAllowedException("GET", new String[] {"HEAD", "PUT", "DELETE", "OPTIONS"});
     }
+    return Deferral.defer(request, this::answerInChannel);
+  }
+
+  private Response answerInChannel(HttpServletRequest request) {
     RouteTemplate.countAsGet(request, PATH);
     return guard.answerAppInChannel(
         request,
@@ -84,13 +91,13 @@ public class DataResource {
   /** Writes a value. As many members as the write concern demands have it when it is answered. */
   @PUT
   public Response put(@Context HttpServletRequest request) {
-    return guard.answerApp(request, "data.write", data::write);
+    return Deferral.defer(request, copy -> guard.answerApp(copy, "data.write", data::write));
   }
 
   /** Deletes a value. */
   @DELETE
   public Response delete(@Context HttpServletRequest request) {
-    return guard.answerApp(request, "data.delete", data::delete);
+    return Deferral.defer(request, copy -> guard.answerApp(copy, "data.delete", data::delete));
   }
 
   private static String action(HttpServletRequest request) {

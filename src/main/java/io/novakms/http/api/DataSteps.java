@@ -66,11 +66,12 @@ final class DataSteps {
   List<Attempt<JsonNode>> runAll(
       AuthenticatedRequest<AppCaller> request, List<Supplier<DataStep>> operations) {
     List<Progress> all = operations.stream().map(Progress::new).toList();
-    reserveWait(request, all);
+    if (all.stream().anyMatch(Progress::hasToWait)) {
+      request.reserveWait();
+    }
     long begun = ticker.nanos();
     readFresh(request, all, ReadMode.DEFAULT);
     readFresh(request, all, ReadMode.CONSISTENT);
-    reserveWait(request, all);
     while (all.stream().anyMatch(Progress::awaitsSharedStep)) {
       share(
           all,
@@ -98,13 +99,6 @@ final class DataSteps {
     return all.stream().map(Progress::result).toList();
   }
 
-  private static void reserveWait(AuthenticatedRequest<AppCaller> request, List<Progress> all) {
-    if (all.stream().anyMatch(Progress::hasToWait)) {
-      request.reserveWait();
-    }
-  }
-
-  /** Runs before any write, because a read that has to wait long may refuse the whole request. */
   private void readFresh(
       AuthenticatedRequest<AppCaller> request, List<Progress> all, ReadMode mode) {
     List<Progress> reads =
@@ -226,9 +220,8 @@ final class DataSteps {
       }
     }
 
-    /** A fresh read takes a place by itself, and only if it has to wait for more than a moment. */
     boolean hasToWait() {
-      return step != null && !(step instanceof DataStep.Done || step instanceof DataStep.Fresh);
+      return step != null && !(step instanceof DataStep.Done);
     }
 
     boolean awaitsSharedStep() {

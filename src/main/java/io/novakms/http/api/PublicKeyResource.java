@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.RequestGuard;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -34,6 +35,6 @@ public class PublicKeyResource {
   /** Gives the public half of a signing key of the app, and its address. */
   @POST
   public Response publicKey(@Context HttpServletRequest request) {
-    return guard.answerApp(request, "public_key", keys::publicKey);
+    return Deferral.defer(request, copy -> guard.answerApp(copy, "public_key", keys::publicKey));
   }
 }

@@ -4,7 +4,6 @@ import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.registry.AppCaller;
 import io.novakms.sync.read.Reader;
-import java.time.Duration;
 
 /** How recent the result of a read or a list must be. */
 enum ReadMode {
@@ -18,10 +17,6 @@ enum ReadMode {
   /** The field of a response that says that a majority has confirmed it. */
   static final String FRESH = "fresh";
 
-  private static final String TOO_MANY =
-      "too many of your reads are waiting for other members; read many keys in one batch, or ask"
-          + " for the node's own copy with consistent=false";
-
   /**
    * Returns the mode of an entry of a batch. The Java client of release 1.11.0 sends {@code
    * "consistent": false} for a default read, so the own copy has a field of its own.
@@ -34,14 +29,10 @@ enum ReadMode {
     return isLocal ? LOCAL : DEFAULT;
   }
 
-  /** Returns {@code request} as the reader of a fresh read or list in this mode. */
+  /** Returns {@code request} as the reader of a fresh read or list in this mode, if it may wait. */
   Reader reader(AuthenticatedRequest<AppCaller> request) {
+    request.reserveWait();
     return new Reader(
-        request.secret(),
-        request.caller().appId(),
-        this == CONSISTENT,
-        !request.isInGrace(),
-        request::reserveWait,
-        () -> request.overload(TOO_MANY, Duration.ofSeconds(1)));
+        request.secret(), request.caller().appId(), this == CONSISTENT, !request.isInGrace());
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.RequestGuard;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -34,6 +35,6 @@ public class SignResource {
   /** Signs with a key of the app: the same request gives the same signature on every node. */
   @POST
   public Response sign(@Context HttpServletRequest request) {
-    return guard.answerApp(request, "sign", keys::sign);
+    return Deferral.defer(request, copy -> guard.answerApp(copy, "sign", keys::sign));
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.http.api;
 
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.SealedSecret;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.guard.RequestGuard;
@@ -67,9 +68,6 @@ public class SyncResource {
   /** The requests that are answered in the grace period. */
   private static final Set<String> IN_GRACE = Set.of(OutageReport.TYPE, ReadRequest.TYPE);
 
-  /** The requests whose responses always wait for this node's journal. */
-  private static final Set<String> STORING = Set.of(DeltaRequest.TYPE, RepairRequest.TYPE);
-
   private final RequestGuard guard;
   private final SyncService service;
 
@@ -91,7 +89,7 @@ public class SyncResource {
    */
   @POST
   public Response sync(@Context HttpServletRequest request) {
-    return guard.answerPeer(request, "sync", this::answer);
+    return Deferral.defer(request, copy -> guard.answerPeer(copy, "sync", this::answer));
   }
 
   private JsonNode answer(AuthenticatedRequest<Peer> request) {
@@ -99,9 +97,6 @@ public class SyncResource {
     audit(request.audit(), type);
     if (!IN_GRACE.contains(type)) {
       request.requireChain("every request of a member except reads and reports of the outage");
-    }
-    if (STORING.contains(type)) {
-      request.reserveWait();
     }
     JsonNode answer =
         service.answer(
@@ -112,24 +107,12 @@ public class SyncResource {
                 request.envelope(),
                 request.body(),
                 request.header(SIGNATURE),
-                new Reserved(request)));
+                request::reserveAnswer));
     if (type.equals(MasterSecretRequest.TYPE)
         && MasterSecretResponse.of(answer).sealed() instanceof SealedSecret) {
       request.audit().detail("protected by P-384 alone");
     }
     return answer;
-  }
-
-  private record Reserved(AuthenticatedRequest<Peer> request) implements SyncRequest.Resources {
-    @Override
-    public void accept(long bytes) {
-      request.reserveAnswer(bytes);
-    }
-
-    @Override
-    public void reserveWaitForVote() {
-      request.reserveWaitForVote();
-    }
   }
 
   /** Changes and reads are audited where an app made them; here, which peer asks for what. */

@@ -10,6 +10,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -28,6 +30,21 @@ record Answer(List<byte[]> pieces, int length) {
       return json(Json.bytes(Errors.body(status)), request, response);
     }
     return sized(captured.body().pieces(), captured.body().length(), request, response);
+  }
+
+  /** Returns the body of {@code result} in pieces. Unlike the other factories, sets no header. */
+  static Answer ofEntity(Response result) {
+    byte[] json = Json.bytes(result.getEntity());
+    List<byte[]> pieces = new ArrayList<>();
+    for (int from = 0; from < json.length; from += HeldBytes.PIECE) {
+      pieces.add(Arrays.copyOfRange(json, from, Math.min(json.length, from + HeldBytes.PIECE)));
+    }
+    return new Answer(pieces, json.length);
+  }
+
+  /** Sets the length of {@code response}, and returns what is to be sent. */
+  Answer sized(HttpServletRequest request, HttpServletResponse response) {
+    return sized(pieces, length, request, response);
   }
 
   /** That the request is refused with {@code status}, before anything else is done for it. */

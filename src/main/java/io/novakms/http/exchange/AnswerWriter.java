@@ -1,5 +1,6 @@
 package io.novakms.http.exchange;
 
+import io.novakms.model.Scheduler;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.ServletOutputStream;
@@ -7,6 +8,8 @@ import jakarta.servlet.WriteListener;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -18,62 +21,106 @@ import java.util.function.BooleanSupplier;
 final class AnswerWriter extends ExchangeListener implements WriteListener {
   private final AsyncContext async;
   private final ServletOutputStream out;
-  private final UnsentAnswer answer;
   private final Runnable late;
   private final BooleanSupplier isAborted;
+  private final Executor completer;
   private final AtomicBoolean isCompleted = new AtomicBoolean();
+  private volatile UnsentAnswer answer;
+  private volatile Scheduler.Task deadline = () -> {};
 
-  private AnswerWriter(Exchange exchange, AsyncContext async, UnsentAnswer answer, Runnable late)
-      throws IOException {
+  private AnswerWriter(Exchange exchange, AsyncContext async, Runnable late) throws IOException {
     super(exchange);
     this.async = async;
     this.out = async.getResponse().getOutputStream();
-    this.answer = answer;
     this.late = late;
     this.isAborted = exchange.abortCheck();
+    this.completer = exchange.completer();
   }
 
   /**
-   * Starts to write what is left of {@code answer}, and returns.
+   * Takes over an asynchronous request. Must be called during its dispatch.
    *
-   * @param isDelayed whether to begin only after {@link Pacing#DELAY}
-   * @param time until all has to be taken
+   * @param time until the request must be complete
    * @param late told where it is not
    */
-  static void start(
-      Exchange exchange,
-      AsyncContext async,
-      UnsentAnswer answer,
-      boolean isDelayed,
-      Duration time,
-      Runnable late)
+  static AnswerWriter of(Exchange exchange, AsyncContext async, Duration time, Runnable late)
       throws IOException {
-    AnswerWriter writer = new AnswerWriter(exchange, async, answer, late);
+    AnswerWriter writer = new AnswerWriter(exchange, async, late);
     async.setTimeout(time.toMillis());
     async.addListener(writer);
-    if (isDelayed) {
-      CompletableFuture.delayedExecutor(Pacing.DELAY.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-          .execute(writer::resume);
-    } else {
-      exchange.whenMayComplete(writer::listen);
+    return writer;
+  }
+
+  /**
+   * Runs {@code task} on a thread that may use and complete the server's request, unless the
+   * connection has ended. Any thread may call this.
+   */
+  void resume(Runnable task) {
+    if (!mayContinue()) {
+      return;
+    }
+    try {
+      completer.execute(
+          () -> {
+            if (mayContinue()) {
+              task.run();
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      cut();
     }
   }
 
-  private void resume() {
-    if (!isOver()) {
-      exchange().whenMayComplete(this::listen);
+  /** Starts to write {@code unsent}, from a task of {@link #resume}. */
+  void send(UnsentAnswer unsent) {
+    answer = unsent;
+    listen();
+  }
+
+  /** Starts to write {@code unsent} after {@link Pacing#DELAY}. */
+  void sendDelayed(UnsentAnswer unsent) {
+    CompletableFuture.delayedExecutor(Pacing.DELAY.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(() -> resume(() -> send(unsent)));
+  }
+
+  /** Shortens the client's time. Servers refuse a new time-out after the dispatch. */
+  void limitTo(Duration time, Scheduler scheduler) {
+    deadline =
+        scheduler.after(
+            time,
+            () -> {
+              if (mayContinue()) {
+                late.run();
+                cut();
+              }
+            });
+  }
+
+  /** Ends the connection, unless the server may already have reused the request. */
+  void cut() {
+    if (mayContinue() && end()) {
+      exchange().cut();
+      // Payara cancels the request itself.
+      if (!isAborted.getAsBoolean()) {
+        completeIfPossible();
+      }
+    }
+  }
+
+  private void completeIfPossible() {
+    try {
+      complete();
+    } catch (IllegalStateException e) {
+      // The server has already ended the request.
     }
   }
 
   private void listen() {
-    if (mayContinue()) {
-      try {
-        out.setWriteListener(this);
-      } catch (RuntimeException e) {
-        // The connection has ended meanwhile.
-        end();
-        exchange().cut();
-      }
+    try {
+      out.setWriteListener(this);
+    } catch (RuntimeException e) {
+      // The connection has ended meanwhile.
+      cut();
     }
   }
 
@@ -131,6 +178,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
   }
 
   private void complete() {
+    deadline.cancel();
     if (isCompleted.compareAndSet(false, true)) {
       async.complete();
     }

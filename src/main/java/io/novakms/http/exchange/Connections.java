@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -125,16 +125,14 @@ final class Connections {
   }
 
   /**
-   * Runs {@code task}, which may complete the asynchronous {@code request}; on Payara once its
-   * dispatch has returned ({@link PayaraDispatch}).
-   *
-   * @throws RejectedExecutionException where the server has too much to do for that
+   * Returns the executor for tasks that may complete the asynchronous {@code request}. On Payara it
+   * runs them once the dispatch has returned ({@link PayaraDispatch}), and rejects them if the
+   * server has too much to do. Elsewhere it runs them at once.
    */
-  static void whenMayComplete(ServletRequest request, Runnable task) {
+  static Executor completer(ServletRequest request) {
     if (isOfPayara(request)) {
       try {
-        PayaraDispatch.whenReturned(request, task);
-        return;
+        return PayaraDispatch.afterReturn(request);
       } catch (ReflectiveOperationException e) {
         LOG.log(
             Level.WARNING,
@@ -143,7 +141,7 @@ final class Connections {
             e);
       }
     }
-    task.run();
+    return Runnable::run;
   }
 
   /**

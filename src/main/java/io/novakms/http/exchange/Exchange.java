@@ -3,8 +3,10 @@ package io.novakms.http.exchange;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -19,6 +21,12 @@ final class Exchange {
   private final MemoryBudget.Reservation memory;
   private final RequestBody body;
   private final AtomicBoolean ended = new AtomicBoolean();
+
+  /** The connection, and a deferred route while it runs. */
+  private final AtomicInteger memoryUsers = new AtomicInteger(1);
+
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private volatile Optional<Deferral> deferral = Optional.empty();
 
   /** The exchange that begins with {@code request}. */
   Exchange(HttpServletRequest request, MemoryBudget.Reservation memory, RequestBody body) {
@@ -43,6 +51,31 @@ final class Exchange {
     return memory;
   }
 
+  void defer(Deferral route) {
+    deferral = Optional.of(route);
+  }
+
+  Optional<Deferral> deferral() {
+    return deferral;
+  }
+
+  /** Keeps the memory reserved until {@link #releaseMemory}, even if the client leaves. */
+  void retainMemory() {
+    memoryUsers.incrementAndGet();
+  }
+
+  void releaseMemory() {
+    if (memoryUsers.decrementAndGet() == 0) {
+      memory.close();
+      released.complete(null);
+    }
+  }
+
+  /** Completes once the response has left or the connection has ended, and no route runs. */
+  CompletableFuture<Void> released() {
+    return released;
+  }
+
   /** Ends the connection, since its client is too slow, and gives back what is held. */
   void cut() {
     if (end()) {
@@ -60,13 +93,9 @@ final class Exchange {
     Connections.queueAtMost(bytes, request);
   }
 
-  /** Runs {@code task}, which may complete the request, as soon as that does no harm. */
-  void whenMayComplete(Runnable task) {
-    try {
-      Connections.whenMayComplete(request, task);
-    } catch (RejectedExecutionException e) {
-      cut();
-    }
+  /** Returns the {@linkplain Connections#completer executor} of this asynchronous exchange. */
+  Executor completer() {
+    return Connections.completer(request);
   }
 
   /** Ends the connection after the answer: what is left of the body is not read. */
@@ -83,7 +112,7 @@ final class Exchange {
   boolean end() {
     boolean first = ended.compareAndSet(false, true);
     if (first) {
-      memory.close();
+      releaseMemory();
     }
     return first;
   }

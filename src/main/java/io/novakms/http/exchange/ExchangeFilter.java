@@ -9,11 +9,13 @@ import io.novakms.auth.RateLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.http.exchange.MemoryBudget.Reservation;
+import io.novakms.http.message.Errors;
 import io.novakms.http.message.FaultMapper;
 import io.novakms.metrics.ExchangeMeters;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.wiring.World;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
 import jakarta.inject.Inject;
@@ -24,17 +26,24 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpFilter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Keeps a request from holding a thread while its client is waited for: reads the body first, has
  * the request handled with its body and its answer in memory, and then writes the answer. What has
  * arrived already is read at once, so that the usual request is dispatched once. On Payara a
- * bounded number of threads waits for what has not, see {@link AwaitedBodies}.
+ * bounded number of threads waits for what has not, see {@link AwaitedBodies}. A route that may
+ * wait for other members or the disk continues on a virtual thread, see {@link Deferral}.
  */
 public class ExchangeFilter extends HttpFilter {
   /** The request attribute in which a later filter leaves the request's {@link LogContext}. */
@@ -56,6 +65,13 @@ public class ExchangeFilter extends HttpFilter {
   /** How much of an answer may wait outside of the memory that is reserved for it. */
   private static final int MOST_QUEUED = 32_768;
 
+  /** Only a last resort: every wait of a route has a shorter limit. */
+  private static final Duration MAX_DEFERRAL = Duration.ofMinutes(30);
+
+  private static final Duration MAX_WAIT_AT_STOP = Duration.ofSeconds(5);
+
+  private final transient Set<CompletableFuture<Void>> deferred = ConcurrentHashMap.newKeySet();
+  private final transient VirtualThreads threads = new VirtualThreads();
   private final transient AwaitedBodies awaited = new AwaitedBodies();
   private final transient ConnectionTurns turns = new ConnectionTurns();
   @Inject private transient Provider<KmsConfig> config;
@@ -65,6 +81,7 @@ public class ExchangeFilter extends HttpFilter {
   @Inject private transient Provider<RateLimits> limited;
   @Inject private transient Provider<NodeMetrics> metrics;
   @Inject private transient Provider<LockWatchdog> locks;
+  @Inject private transient Provider<World> world;
   private transient Optional<ConnectionMethods> methods = Optional.empty();
 
   /** For the container, which injects. */
@@ -78,7 +95,8 @@ public class ExchangeFilter extends HttpFilter {
       Provider<CallerAuthentication> callers,
       Provider<RateLimits> limited,
       Provider<NodeMetrics> metrics,
-      Provider<LockWatchdog> locks) {
+      Provider<LockWatchdog> locks,
+      Provider<World> world) {
     this.config = config;
     this.budget = budget;
     this.clients = clients;
@@ -86,6 +104,7 @@ public class ExchangeFilter extends HttpFilter {
     this.limited = limited;
     this.metrics = metrics;
     this.locks = locks;
+    this.world = world;
   }
 
   /** Runs in a container, after all that is injected. */
@@ -95,7 +114,10 @@ public class ExchangeFilter extends HttpFilter {
     config = new Lazy<>(config);
     budget = new Lazy<>(budget);
     clients = new Lazy<>(clients);
+    metrics = new Lazy<>(metrics);
     limited = new Lazy<>(limited);
+    world = new Lazy<>(world);
+    VirtualThreads.ensureCarriers();
   }
 
   @Override
@@ -269,13 +291,16 @@ public class ExchangeFilter extends HttpFilter {
       // Before the rest: a servlet that does not support it would forbid it.
       request.startAsync(request, response);
     }
+    ReceivedRequest received = new ReceivedRequest(request, exchange.body());
     HeldBytes body = new HeldBytes(exchange.memory(), Integer.MAX_VALUE);
     CapturedResponse captured = new CapturedResponse(response, body, Answer.isWithoutBody(request));
     try {
-      rest.doFilter(new ReceivedRequest(request, exchange.body()), captured);
-      if (request.getAttribute(FaultMapper.FAULT) instanceof Throwable fault) {
-        locks.get().note(fault);
+      rest.doFilter(received, captured);
+      if (exchange.deferral().isPresent()) {
+        suspend(exchange, new DetachedRequest(received), request, response);
+        return;
       }
+      noteFault(request);
     } catch (Exception | Error e) {
       if (isDeploymentStopped(e)) {
         captured.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
@@ -285,6 +310,75 @@ public class ExchangeFilter extends HttpFilter {
         captured.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
       }
     }
+    answer(exchange, request, response, handled(exchange, captured, request, response));
+  }
+
+  private void noteFault(HttpServletRequest request) {
+    if (request.getAttribute(FaultMapper.FAULT) instanceof Throwable fault) {
+      locks.get().note(fault);
+    }
+  }
+
+  /** Hands the deferred route to a virtual thread, which touches nothing of the server. */
+  private void suspend(
+      Exchange exchange,
+      DetachedRequest copy,
+      HttpServletRequest request,
+      HttpServletResponse response)
+      throws IOException {
+    LogContext log = (LogContext) request.getAttribute(LOG_CONTEXT);
+    exchange.queueAtMost(MOST_QUEUED);
+    AnswerWriter writer =
+        AnswerWriter.of(exchange, async(request, response), MAX_DEFERRAL, this::answerWasLate);
+    Suspended suspended = new Suspended(exchange, copy, response, writer, times(request));
+    deferred.add(exchange.released());
+    exchange.released().thenRun(() -> deferred.remove(exchange.released()));
+    exchange.retainMemory();
+    Supplier<Response> route = () -> exchange.deferral().orElseThrow().answer(copy);
+    try {
+      threads.start(() -> log.run(() -> respond(suspended, route)));
+    } catch (KmsException busy) {
+      meters().noRoom();
+      respond(suspended, () -> Errors.answer(busy));
+    }
+  }
+
+  /** Prepares everything first, so that the server's response is used as briefly as possible. */
+  private void respond(Suspended to, Supplier<Response> route) {
+    Exchange exchange = to.exchange();
+    try {
+      Response result = route.get();
+      noteFault(to.request());
+      Answer answer = Answer.ofEntity(result);
+      exchange.body().drop();
+      exchange.memory().handled(answer.length());
+      boolean isDelayed =
+          isPaced(exchange, RequestClient.of(to.request()), false, result.getStatus());
+      to.writer().limitTo(to.times().forResponse(answer.length()), world.get().scheduler());
+      to.writer().resume(() -> to.send(result, answer, isDelayed));
+    } catch (RuntimeException | Error e) {
+      LOG.log(Level.ERROR, "a request failed", e);
+      locks.get().note(e);
+      to.writer().cut();
+    } finally {
+      exchange.releaseMemory();
+    }
+  }
+
+  /** Waits briefly for the responses of deferred routes, for which the server does not wait. */
+  @Override
+  public void destroy() {
+    CompletableFuture.allOf(deferred.toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, MAX_WAIT_AT_STOP.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /** Returns the answer of a handled request, and frees the memory that only its route needed. */
+  private Answer handled(
+      Exchange exchange,
+      CapturedResponse captured,
+      HttpServletRequest request,
+      HttpServletResponse response) {
     Answer answer =
         captured
             .body()
@@ -295,7 +389,7 @@ public class ExchangeFilter extends HttpFilter {
     if (!isOf(PROBES, request)) {
       exchange.memory().handled(answer.length());
     }
-    answer(exchange, request, response, answer);
+    return answer;
   }
 
   /**
@@ -328,17 +422,24 @@ public class ExchangeFilter extends HttpFilter {
     if (ofPayara && !isDelayed && isDoneAtOnce(exchange, request, response, unsent, yields)) {
       return;
     }
-    AsyncContext async =
-        request.isAsyncStarted()
-            ? request.getAsyncContext()
-            : request.startAsync(request, response);
-    AnswerWriter.start(
-        exchange,
-        async,
-        unsent,
-        isDelayed,
-        times(request).forResponse(answer.length()),
-        meters()::answerWasLate);
+    Duration time = times(request).forResponse(answer.length());
+    AnswerWriter writer =
+        AnswerWriter.of(exchange, async(request, response), time, this::answerWasLate);
+    if (isDelayed) {
+      writer.sendDelayed(unsent);
+    } else {
+      writer.resume(() -> writer.send(unsent));
+    }
+  }
+
+  private static AsyncContext async(HttpServletRequest request, HttpServletResponse response) {
+    return request.isAsyncStarted()
+        ? request.getAsyncContext()
+        : request.startAsync(request, response);
+  }
+
+  private void answerWasLate() {
+    meters().answerWasLate();
   }
 
   /**
@@ -357,12 +458,15 @@ public class ExchangeFilter extends HttpFilter {
     if (!request.isAsyncStarted() && !request.isAsyncSupported()) {
       return false;
     }
+    return isPaced(exchange, RequestClient.of(request), isOf(NONCES, request), status);
+  }
+
+  private boolean isPaced(Exchange exchange, ClientAddress client, boolean isNonce, int status) {
     // Only the responses to authenticated callers are covered.
     boolean isDelayed =
         exchange.memory().coversAnswer()
             ? exchange.memory().isOverload()
-            : Pacing.delays(
-                limited.get().pace(), RequestClient.of(request), isOf(NONCES, request), status);
+            : Pacing.delays(limited.get().pace(), client, isNonce, status);
     if (isDelayed && status >= HttpServletResponse.SC_BAD_REQUEST) {
       // A refusal is short. It must not take the place of an app's request from the same address.
       exchange.memory().close();

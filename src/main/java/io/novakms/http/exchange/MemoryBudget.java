@@ -24,7 +24,8 @@ import java.util.Set;
  * Bounds the memory that requests take together: their bodies, what is made of them, and their
  * answers until they have left. It is reserved before it is used. A client address, an app and a
  * member have a share each, and a quarter is for {@code /sync} alone, so that none shuts the others
- * out. It bounds how many requests each has under way, too.
+ * out. It bounds how many requests each has under way, too, except for the {@linkplain Deferral
+ * deferred} ones of apps, which hold none of the server's threads.
  *
  * <p>At an address that is everybody's, a client can't be told from a stranger that sends or reads
  * as slowly as it can. So none of them keeps its place for good: when others there need room, those
@@ -33,13 +34,16 @@ import java.util.Set;
  */
 @ApplicationScoped
 public class MemoryBudget {
-  private static final String ATTRIBUTE = "io.novakms.http.memory";
+  static final String ATTRIBUTE = "io.novakms.http.memory";
 
   /** What a request takes at least, with the first piece of its body and of its answer. */
   static final int ITSELF = 32_768;
 
   /** The maximum number of short responses at a shared address that are never ended for room. */
   static final int MAX_SPARED = 32;
+
+  /** An app whose other requests hold less than this has little in progress. */
+  private static final int LITTLE = 4 * ITSELF;
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -98,6 +102,7 @@ public class MemoryBudget {
     OF_CLIENT(128, true),
     /** Only memory limits them, since a stranger could have all places. */
     OF_SHARED_ADDRESS(Integer.MAX_VALUE, true),
+    /** Half of the server's threads. */
     OF_APP(32, false),
     /** A node has eight claims under way at most, and one request of each other kind. */
     OF_MEMBER(16, false);
@@ -128,6 +133,7 @@ public class MemoryBudget {
     /** At a shared address, the newest short responses, which normally leave in one write. */
     private final Set<Reservation> spared = new LinkedHashSet<>();
 
+    private final CpuQueue cpu = new CpuQueue();
     private int requests;
     private long bytes;
 
@@ -168,9 +174,11 @@ public class MemoryBudget {
 
     // Guarded by the lock of the budget.
     private final List<Owner> charged = new ArrayList<>(2);
+    private final List<Owner> counted = new ArrayList<>(2);
     private Runnable end = () -> {};
     private long held;
-    private boolean handled;
+    private boolean mayWait;
+    private volatile boolean isDeferred;
     private volatile boolean coversAnswer;
     private volatile boolean isOverload;
     private boolean closed;
@@ -203,7 +211,7 @@ public class MemoryBudget {
      *
      * <p>If no request can be ended, this one exceeds the address's share, because it may be an
      * app's. The share is then held by requests that are being handled or closed, so the server's
-     * threads limit the excess.
+     * threads and the limits on look-ups and permission checks bound the excess.
      *
      * @param end ends the connection of this request, which closes this
      */
@@ -231,19 +239,65 @@ public class MemoryBudget {
       }
     }
 
+    /** Notes that the route runs on a virtual thread. */
+    void leaveServerThread() {
+      isDeferred = true;
+    }
+
     /**
      * Counts the request for {@code app}, too, until it is handled; and no longer for its address,
-     * where that is everybody's.
+     * where that is everybody's. A deferred request then counts only with its memory, and waits for
+     * its app's turn at a CPU.
      *
-     * @throws RateLimitedException where the app has its share already
+     * @throws RateLimitedException where the app has its share already, or the turn is too late
      */
     public void ofApp(AppId app) {
+      Owner owner;
+      boolean hasToQueue;
       synchronized (MemoryBudget.this) {
-        enter(app, Share.OF_APP, ofOthers / 2);
+        owner = enter(app, Share.OF_APP, ofOthers / 2);
         if (charged.get(0).share == Share.OF_SHARED_ADDRESS) {
           leave(charged.remove(0));
         }
+        if (isDeferred) {
+          charged.forEach(this::uncount);
+        }
+        hasToQueue = isDeferred && owner.bytes > held;
       }
+      if (hasToQueue && !owner.cpu.passWithin(CpuQueue.MAX_WAIT)) {
+        throw overload(
+            "too many of your requests are waiting for this node's CPU, so this one was not executed",
+            RETRY_AFTER);
+      }
+    }
+
+    /**
+     * Lets the request of an app wait for other members or the disk. Waiting requests leave a
+     * quarter of each share, and of the memory of all apps. Half of that is for apps that have
+     * little in progress, and the rest for requests that do not wait.
+     *
+     * @throws RateLimitedException if other requests hold the rest, unless an earlier call
+     *     succeeded
+     */
+    public void reserveWait() {
+      synchronized (MemoryBudget.this) {
+        requireOpen();
+        int part = charged.getLast().bytes - held < LITTLE ? 8 : 4;
+        mayWait =
+            mayWait
+                || leaves(part, takenByOthers, ofOthers)
+                    && charged.stream().allMatch(owner -> leaves(part, owner.bytes, owner.most));
+        if (!mayWait) {
+          throw overload(
+              "too many requests at this node are waiting for other members or for its disk, so"
+                  + " this one was not executed",
+              RETRY_AFTER);
+        }
+      }
+    }
+
+    private boolean leaves(int part, long used, long max) {
+      return used - held <= max - max / part;
     }
 
     /**
@@ -258,10 +312,10 @@ public class MemoryBudget {
       }
     }
 
-    private void enter(Object key, Share share, long most) {
+    private Owner enter(Object key, Share share, long most) {
       requireOpen();
-      Owner owner = owners.getOrDefault(key, new Owner(key, share, most));
-      if (owner.requests >= share.requests) {
+      Owner owner = owners.containsKey(key) ? owners.get(key) : new Owner(key, share, most);
+      if (owner.requests >= share.requests && !(isDeferred && share == Share.OF_APP)) {
         String why = "too many of your requests are in progress";
         throw share == Share.OF_APP ? overload(why, RETRY_AFTER) : owner.over(why);
       }
@@ -270,6 +324,14 @@ public class MemoryBudget {
       owner.requests++;
       owner.bytes += held;
       charged.add(owner);
+      counted.add(owner);
+      return owner;
+    }
+
+    private void uncount(Owner owner) {
+      if (counted.remove(owner)) {
+        owner.requests--;
+      }
     }
 
     /**
@@ -408,9 +470,12 @@ public class MemoryBudget {
     void handled(long answer) {
       synchronized (MemoryBudget.this) {
         if (!closed) {
-          handled = true;
           change(ITSELF + answer - held);
-          charged.forEach(owner -> owner.requests -= owner.share.toTheEnd ? 0 : 1);
+          // The response of a deferred route first queues for a thread of the server, with many
+          // others.
+          charged.stream()
+              .filter(owner -> isDeferred || !owner.share.toTheEnd)
+              .forEach(this::uncount);
           if (answer > HeldBytes.PIECE) {
             waitForClient();
           } else {
@@ -442,7 +507,7 @@ public class MemoryBudget {
       owner.waitedFor.remove(this);
       owner.spared.remove(this);
       owner.bytes -= held;
-      owner.requests -= handled && !owner.share.toTheEnd ? 0 : 1;
+      uncount(owner);
       if (owner.requests == 0 && owner.bytes == 0) {
         owners.remove(owner.key);
       }

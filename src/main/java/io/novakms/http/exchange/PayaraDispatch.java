@@ -3,7 +3,6 @@ package io.novakms.http.exchange;
 import jakarta.servlet.ServletRequest;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,28 +35,27 @@ final class PayaraDispatch {
   private PayaraDispatch() {}
 
   /**
-   * Runs {@code task} on a thread for requests, behind those that wait for one, once the dispatch
-   * of {@code request} has returned, which is asynchronous and has a time-out.
+   * Returns an executor that runs a task on a thread for requests, behind those that wait for one,
+   * once the dispatch of {@code request} has returned, which is asynchronous and has a time-out.
    *
-   * @throws RejectedExecutionException where too many requests wait
    * @throws ReflectiveOperationException where Payara has other classes than it had
    */
-  static void whenReturned(ServletRequest request, Runnable task)
-      throws ReflectiveOperationException {
+  static Executor afterReturn(ServletRequest request) throws ReflectiveOperationException {
     Object server = Connections.unwrapped(request);
     Executor threads = (Executor) Connections.follow(server, THREADS);
     Object async = Connections.follow(server, ASYNC);
-    threads.execute(
-        new Runnable() {
-          @Override
-          public void run() {
-            if (hasReturned(async)) {
-              task.run();
-            } else {
-              threads.execute(this);
-            }
-          }
-        });
+    return task ->
+        threads.execute(
+            new Runnable() {
+              @Override
+              public void run() {
+                if (hasReturned(async)) {
+                  task.run();
+                } else {
+                  threads.execute(this);
+                }
+              }
+            });
   }
 
   /** Verifies that Payara's class of requests leads to every method that this class calls. */

@@ -7,7 +7,7 @@ import java.util.Collections;
 
 /** Where a request comes from: found out once, when its exchange begins. */
 public final class RequestClient {
-  private static final String ATTRIBUTE = "io.novakms.http.client";
+  static final String ATTRIBUTE = "io.novakms.http.client";
 
   private RequestClient() {}
 

@@ -37,7 +37,6 @@ public final class AuthenticatedRequest<C> {
   private final RequestAudit audit;
   private final IntConsumer cost;
   private final LongConsumer texts;
-  private final WaitingCalls.Place place;
 
   AuthenticatedRequest(
       C caller,
@@ -47,8 +46,7 @@ public final class AuthenticatedRequest<C> {
       JsonNode envelope,
       JsonNode body,
       RequestAudit audit,
-      IntConsumer cost,
-      WaitingCalls.Place place) {
+      IntConsumer cost) {
     this.caller = caller;
     this.proof = proof;
     this.permit = permit;
@@ -57,7 +55,6 @@ public final class AuthenticatedRequest<C> {
     this.body = body;
     this.audit = audit;
     this.cost = cost;
-    this.place = place;
     this.texts = bytes -> request.memory().add(BYTES_OF_A_TEXTS_BYTE * bytes);
   }
 
@@ -71,7 +68,6 @@ public final class AuthenticatedRequest<C> {
     this.body = body;
     this.audit = audit;
     this.cost = batch.cost;
-    this.place = batch.place;
     this.texts = texts;
   }
 
@@ -102,19 +98,15 @@ public final class AuthenticatedRequest<C> {
   }
 
   /**
-   * Lets this request wait for other members or the disk; see {@link WaitingCalls}. The first call
-   * must precede every change, because a refusal tells the client that nothing was executed.
+   * Lets this request wait for other members or the disk; see {@link
+   * MemoryBudget.Reservation#reserveWait}. The first call must precede every change, because a
+   * refusal tells the client that nothing was executed.
    *
    * @throws io.novakms.model.KmsException if too many requests are waiting. Once a call has
    *     succeeded, later ones do too
    */
   public void reserveWait() {
-    place.take();
-  }
-
-  /** As {@link #reserveWait}, for a member's claim, which must not displace its pushes. */
-  public void reserveWaitForVote() {
-    place.takeForVote();
+    request.memory().reserveWait();
   }
 
   /** Returns the refusal of this request; see {@link MemoryBudget.Reservation#overload}. */

@@ -9,6 +9,7 @@ import static io.novakms.http.guard.GuardStep.REGISTRY;
 
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
+import io.novakms.auth.BusyException;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.Channels;
@@ -19,23 +20,27 @@ import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Permits;
 import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.Envelopes;
+import io.novakms.wiring.World;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -55,12 +60,17 @@ import tools.jackson.databind.JsonNode;
  */
 @Dependent
 public class PersonGuard {
+  /** Anyone can cause a check, which asks other members. */
+  private static final int MAX_ADMIN_CHECKS = 32;
+
+  private static final Duration MAX_WAIT_FOR_CHECK = Duration.ofMillis(500);
+
   private final Gate gate;
   private final RateLimits limits;
   private final GuardParts parts;
   private final BodyLimit bodyLimit;
   private final LiveSettings settings;
-  private final WaitingCalls waiting;
+  private final Permits adminChecks;
 
   /**
    * An operator's request that has passed every check.
@@ -109,8 +119,8 @@ public class PersonGuard {
       AuditLog log,
       NodeMetrics metrics,
       LiveSettings settings,
-      WaitingCalls waiting) {
-    this.waiting = waiting;
+      World world) {
+    this.adminChecks = new Permits(MAX_ADMIN_CHECKS, world.scheduler());
     this.gate = gate;
     this.limits = limits;
     this.parts =
@@ -148,18 +158,36 @@ public class PersonGuard {
       AppId app,
       BiConsumer<VerifiedSecret, Wallet> requireAdmin,
       RequestGuard.Handler<AppCaller> handler) {
-    GuardSteps steps =
-        steps(received, AcceptedForms.ENVELOPE_OR_CHANNEL, Actor.Kind.APP_ADMIN, action);
-    return steps.audit().of(() -> answerAtOpenGate(steps, app, requireAdmin, handler));
+    return defer(
+        received,
+        AcceptedForms.ENVELOPE_OR_CHANNEL,
+        action,
+        steps -> answerAtOpenGate(steps, app, requireAdmin, handler));
   }
 
   /** Answers the request of an admin of {@code app} to open a channel. */
   public Response openChannel(
       HttpServletRequest received, AppId app, BiConsumer<VerifiedSecret, Wallet> requireAdmin) {
-    GuardSteps steps =
-        steps(received, AcceptedForms.OPENING, Actor.Kind.APP_ADMIN, ChannelOpening.ACTION);
     ChannelOpening handler = new ChannelOpening(parts.channels());
-    return steps.audit().of(() -> answerAtOpenGate(steps, app, requireAdmin, handler));
+    return defer(
+        received,
+        AcceptedForms.OPENING,
+        ChannelOpening.ACTION,
+        steps -> answerAtOpenGate(steps, app, requireAdmin, handler));
+  }
+
+  /** Every request of an admin may wait, because its permission is read consistently. */
+  private Response defer(
+      HttpServletRequest received,
+      AcceptedForms accepted,
+      String action,
+      Function<GuardSteps, Response> route) {
+    return Deferral.defer(
+        received,
+        copy -> {
+          GuardSteps steps = steps(copy, accepted, Actor.Kind.APP_ADMIN, action);
+          return steps.audit().of(() -> route.apply(steps));
+        });
   }
 
   private GuardSteps steps(
@@ -172,14 +200,13 @@ public class PersonGuard {
       AppId app,
       BiConsumer<VerifiedSecret, Wallet> requireAdmin,
       RequestGuard.Handler<AppCaller> handler) {
-    try (GatePermit permit = steps.get(GATE, gate::enter);
-        WaitingCalls.Place place = waiting.ofApp(app, steps.request().memory())) {
+    try (GatePermit permit = steps.get(GATE, gate::enter)) {
       permit.requireChain("requests of an app's admins");
       return answer(
           steps,
           Optional.of(app),
           proof -> admit(requireAdmin, permit.secret(), proof),
-          opened -> audited(handler, asApp(opened, app, permit, place)));
+          opened -> audited(handler, asApp(opened, app, permit)));
     } catch (SignedRefusal e) {
       steps.audit().refused(e);
       return Response.fromResponse(Errors.answer(e))
@@ -248,11 +275,18 @@ public class PersonGuard {
    */
   private void admit(
       BiConsumer<VerifiedSecret, Wallet> requireAdmin, VerifiedSecret secret, Proof proof) {
-    try (WaitingCalls.Place place = waiting.ofUnknownPerson()) {
-      place.take();
+    if (!adminChecks.tryAcquire(MAX_WAIT_FOR_CHECK)) {
+      throw new BusyException(
+          "too many permission checks at this node are waiting for other members, so this request"
+              + " was not executed",
+          Duration.ofSeconds(1));
+    }
+    try {
       requireAdmin.accept(secret, proof.wallet());
     } catch (NotAdminException e) {
       throw new SignedRefusal(e, parts.signer().notAdmin(proof));
+    } finally {
+      adminChecks.release();
     }
   }
 
@@ -289,8 +323,7 @@ public class PersonGuard {
                 : admitsBackupOperators ? " or KMS_BACKUP_OPERATORS" : ""));
   }
 
-  private AuthenticatedRequest<AppCaller> asApp(
-      Opened opened, AppId app, GatePermit permit, WaitingCalls.Place place) {
+  private AuthenticatedRequest<AppCaller> asApp(Opened opened, AppId app, GatePermit permit) {
     InboundRequest request = opened.steps().request();
     Wallet wallet = opened.proof().wallet();
     // A person has no instance, so the instance id is 0.
@@ -302,7 +335,6 @@ public class PersonGuard {
         opened.sealed().json(),
         opened.body(),
         opened.steps().audit(),
-        cost -> limits.checkCost(request.client(), wallet, cost),
-        place);
+        cost -> limits.checkCost(request.client(), wallet, cost));
   }
 }

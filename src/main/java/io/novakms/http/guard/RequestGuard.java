@@ -53,7 +53,6 @@ public class RequestGuard {
   private final CallerPolicies callers;
   private final GuardParts parts;
   private final AppLoads loads;
-  private final WaitingCalls waiting;
 
   /** A caller that has proven its wallet at an open gate, and that the registry knows. */
   private record Known<C>(
@@ -76,14 +75,12 @@ public class RequestGuard {
       ResponseSigner signer,
       NonceStore nonces,
       AuditLog log,
-      NodeMetrics metrics,
-      WaitingCalls waiting) {
+      NodeMetrics metrics) {
     this.gate = gate;
     this.callers = callers;
     this.parts =
         new GuardParts(authentication, envelopes, bindings, channels, signer, nonces, log, metrics);
     this.loads = metrics.appLoads();
-    this.waiting = waiting;
   }
 
   /** Proves to anyone who this node is; see {@link ResponseSigner#identity}. */
@@ -266,22 +263,15 @@ public class RequestGuard {
       // Replication goes on without the audit log, since most of it causes no events.
       steps.audit().requireWritable();
     }
-    try (WaitingCalls.Place place = place(known.app(), wallet, request)) {
-      return handler.answer(
-          new AuthenticatedRequest<>(
-              known.caller(),
-              known.proof(),
-              known.permit(),
-              request,
-              sealed.json(),
-              body,
-              steps.audit(),
-              cost -> known.policy().rates().weighed(request, wallet, known.caller(), cost),
-              place));
-    }
-  }
-
-  private WaitingCalls.Place place(Optional<AppId> app, Wallet caller, InboundRequest request) {
-    return app.isPresent() ? waiting.ofApp(app.get(), request.memory()) : waiting.ofMember(caller);
+    return handler.answer(
+        new AuthenticatedRequest<>(
+            known.caller(),
+            known.proof(),
+            known.permit(),
+            request,
+            sealed.json(),
+            body,
+            steps.audit(),
+            cost -> known.policy().rates().weighed(request, wallet, known.caller(), cost)));
   }
 }

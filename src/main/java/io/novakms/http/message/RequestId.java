@@ -19,7 +19,9 @@ public final class RequestId {
   /** The header that carries it. */
   public static final String HEADER = "X-Request-Id";
 
-  private static final String ATTRIBUTE = "io.novakms.http.request-id";
+  /** The request attribute that holds it. */
+  public static final String ATTRIBUTE = "io.novakms.http.request-id";
+
   private static final AtomicLong NEXT = new AtomicLong(new SecureRandom().nextLong());
 
   private RequestId() {}

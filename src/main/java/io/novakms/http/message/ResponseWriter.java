@@ -3,6 +3,7 @@ package io.novakms.http.message;
 import io.novakms.model.KmsException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
@@ -13,13 +14,16 @@ import java.util.function.Function;
 public final class ResponseWriter {
   private ResponseWriter() {}
 
-  /** Has {@code resource} answer {@code request}, and writes that, or its failure, as JSON. */
-  public static void write(
-      Function<HttpServletRequest, Response> resource,
-      HttpServletRequest request,
-      HttpServletResponse response)
-      throws IOException {
-    Response answer = answer(resource, request);
+  /** Writes {@code answer} as JSON. */
+  public static void write(Response answer, HttpServletResponse response) throws IOException {
+    writeHead(answer, response);
+    if (answer.hasEntity()) {
+      response.getOutputStream().write(Json.bytes(answer.getEntity()));
+    }
+  }
+
+  /** Sets the status and the headers of {@code answer}, whose body is JSON. */
+  public static void writeHead(Response answer, HttpServletResponse response) {
     response.setStatus(answer.getStatus());
     response.setContentType(MediaType.APPLICATION_JSON);
     answer
@@ -30,15 +34,17 @@ public final class ResponseWriter {
                 values.forEach(value -> response.addHeader(name, value.toString()));
               }
             });
-    response.getOutputStream().write(Json.bytes(answer.getEntity()));
   }
 
-  private static Response answer(
+  /** Returns the response of {@code resource} to {@code request}, or that of its failure. */
+  public static Response answer(
       Function<HttpServletRequest, Response> resource, HttpServletRequest request) {
     try {
       return resource.apply(request);
     } catch (KmsException e) {
       return Errors.answer(e);
+    } catch (WebApplicationException e) {
+      return WebExceptionMapper.described(e.getResponse());
     } catch (RuntimeException | Error e) {
       return FaultMapper.answer(request, e);
     }

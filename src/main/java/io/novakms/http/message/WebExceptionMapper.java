@@ -30,7 +30,7 @@ public class WebExceptionMapper implements ExceptionMapper<WebApplicationExcepti
     return described(refused);
   }
 
-  private static Response described(Response refused) {
+  static Response described(Response refused) {
     return Response.fromResponse(refused)
         .type(MediaType.APPLICATION_JSON_TYPE)
         .entity(Errors.body(refused.getStatus()))

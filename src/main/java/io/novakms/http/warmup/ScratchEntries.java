@@ -11,7 +11,6 @@ import io.novakms.http.api.KeyOperations;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.http.guard.WaitingCalls;
 import io.novakms.keys.KeyGuard;
 import io.novakms.node.Gate;
 import io.novakms.peer.PeerCache;
@@ -93,8 +92,7 @@ public class ScratchEntries {
             new ResponseSigner(parts.tee()),
             parts.nonces(),
             parts.audit(),
-            parts.metrics(),
-            new WaitingCalls(world));
+            parts.metrics());
     // Only misses, conditions and fresh reads reach the node's own parts. The caller causes none.
     AppData data =
         new AppData(

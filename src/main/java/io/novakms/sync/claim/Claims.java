@@ -67,9 +67,6 @@ public final class Claims {
   /** How far a ballot may be ahead of a member's clock. */
   private static final Duration MOST_AHEAD = Duration.ofSeconds(10);
 
-  /** A wait this short holds a thread no longer than busy processors do. */
-  private static final Duration MOMENT = Duration.ofMillis(100);
-
   // Shared with ClaimedWrites.
   final SyncContext context;
   final Supplier<PeerSet> peers;
@@ -247,17 +244,13 @@ public final class Claims {
     if (durable.state() == Future.State.SUCCESS) {
       return;
     }
-    CompletableFuture<Boolean> isDone = durable.thenApply(_ -> true);
-    if (waiting.await(isDone, MOMENT).isEmpty()) {
-      request.resources().reserveWaitForVote();
-      waiting
-          .await(isDone, timeout)
-          .orElseThrow(
-              () ->
-                  new KmsException(
-                      KmsException.Kind.UNAVAILABLE,
-                      "this node's disk did not store the claim in time"));
-    }
+    waiting
+        .await(durable.thenApply(_ -> true), timeout)
+        .orElseThrow(
+            () ->
+                new KmsException(
+                    KmsException.Kind.UNAVAILABLE,
+                    "this node's disk did not store the claim in time"));
   }
 
   /** Answers deltas, and says which records don't count as held here. */

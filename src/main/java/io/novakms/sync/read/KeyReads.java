@@ -131,7 +131,6 @@ final class KeyReads {
     } else if (node.nanos() - begun >= maxTime().toNanos()) {
       fail(key, "the members did not agree on it in time");
     } else {
-      reader.beforeLongWait().run();
       results.put(
           key, Attempt.of(() -> new Found(claims.read(reader.secret(), reader.app(), key), true)));
     }

@@ -32,16 +32,12 @@ import java.util.function.Predicate;
  * #isOver}.
  */
 final class Poll implements AutoCloseable {
-  /** A wait this short holds a thread no longer than busy processors do. */
-  static final long MOMENT_NANOS = Duration.ofMillis(100).toNanos();
-
   private final ReadParts node;
   private final MemberLinks links;
   private final Reader reader;
   private final Quorum quorum;
   private final Wallet self;
   private final Set<Wallet> others;
-  private final long begun;
   private final MemberWait time;
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Boolean> arrival = new CompletableFuture<>();
@@ -63,15 +59,12 @@ final class Poll implements AutoCloseable {
     this.quorum = node.context().catchUp().memberships().quorum();
     this.self = node.context().self().get();
     this.others = node.peers().get().wallets();
-    this.begun = node.nanos();
     this.time = new MemberWait(node.context(), keys, () -> 0);
     others.remove(self);
     links.retain(others);
     OwnCopies.Standing own = node.copies().standing(reader.secret());
     admit(self, own.memory(), own.hasClaims());
-    if (!links.begin(reader.app(), begun)) {
-      throw reader.overload().get();
-    }
+    links.waiting.begin();
   }
 
   VerifiedSecret secret() {
@@ -243,18 +236,10 @@ final class Poll implements AutoCloseable {
   boolean await(long maxNanos, Duration timeout) {
     long left = time.left(timeout).toNanos();
     long nanos = Math.min(Math.min(left, maxNanos), MemberWait.CHECK_INTERVAL.toNanos());
-    long moment = MOMENT_NANOS - (node.nanos() - begun);
-    boolean isPrompt = moment > 0;
     for (Wallet member : nearest()) {
-      isPrompt &= isExpected(member) && ranks.get(member).usualNanos() < MOMENT_NANOS;
       if (isExpected(member)) {
         nanos = Math.min(nanos, links.to(member).pace.untilOverdueNanos());
       }
-    }
-    if (isPrompt) {
-      nanos = Math.min(nanos, moment);
-    } else if (!arrival.isDone()) {
-      reader.beforeLongWait().run();
     }
     links.waiting.await(arrival, Duration.ofNanos(nanos));
     return left > 0 && !Thread.currentThread().isInterrupted();
@@ -291,6 +276,6 @@ final class Poll implements AutoCloseable {
   @Override
   public void close() {
     isOver = true;
-    links.end(reader.app(), begun);
+    links.waiting.end();
   }
 }

@@ -48,13 +48,14 @@ class AnswerWriterTest {
     MemoryBudget.Reservation memory = budget.begin(true);
     memory.add(PIECES);
     ServletResponse response = returning(ServletResponse.class, new PayaraOutput(taken));
-    AnswerWriter.start(
-        new Exchange(request, memory, RequestBody.of(request, 0, memory)),
-        returning(AsyncContext.class, response),
-        new UnsentAnswer(new Answer(Collections.nCopies(PIECES, new byte[1]), PIECES), false),
-        false,
-        Duration.ofMinutes(1),
-        () -> calls.add("late"));
+    AnswerWriter writer =
+        AnswerWriter.of(
+            new Exchange(request, memory, RequestBody.of(request, 0, memory)),
+            returning(AsyncContext.class, response),
+            Duration.ofMinutes(1),
+            () -> calls.add("late"));
+    Answer answer = new Answer(Collections.nCopies(PIECES, new byte[1]), PIECES);
+    writer.resume(() -> writer.send(new UnsentAnswer(answer, false)));
     request.isAborted = taken == 0;
     request.hasReturned = true;
     request.queue.remove().run();

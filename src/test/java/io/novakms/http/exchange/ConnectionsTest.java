@@ -39,7 +39,8 @@ class ConnectionsTest {
     ServersRequest.OfPayara request = new ServersRequest.OfPayara(0);
     AtomicInteger completed = new AtomicInteger();
 
-    Connections.whenMayComplete(new HttpServletRequestWrapper(request), completed::incrementAndGet);
+    Connections.completer(new HttpServletRequestWrapper(request))
+        .execute(completed::incrementAndGet);
     request.queue.remove().run();
     assertThat(completed).hasValue(0);
 
@@ -53,7 +54,7 @@ class ConnectionsTest {
   void elsewhereARequestMayBeCompletedAtOnce() {
     AtomicInteger completed = new AtomicInteger();
 
-    Connections.whenMayComplete(new ServersRequest.OfWildFly(), completed::incrementAndGet);
+    Connections.completer(new ServersRequest.OfWildFly()).execute(completed::incrementAndGet);
 
     assertThat(completed).hasValue(1);
   }
@@ -91,7 +92,7 @@ class ConnectionsTest {
         };
     try (LogLines log = new LogLines("io.novakms.http")) {
       Connections.queueAtMost(4096, changed);
-      Connections.whenMayComplete(changed, () -> {});
+      Connections.completer(changed).execute(() -> {});
       Connections.end(changed);
 
       assertThat(log.lines())

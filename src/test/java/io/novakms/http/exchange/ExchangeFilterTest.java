@@ -1,17 +1,25 @@
 package io.novakms.http.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.novakms.diagnostics.LogContext;
+import io.novakms.diagnostics.RepeatedLines;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.core.Response;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +44,8 @@ class ExchangeFilterTest {
           () -> node.authentication,
           () -> node.limits,
           () -> node.metrics,
-          () -> node.graph.bean(LockWatchdog.class));
+          () -> node.graph.bean(LockWatchdog.class),
+          () -> node.world);
   private final List<PayaraUpload> uploads = new ArrayList<>();
 
   @AfterEach
@@ -126,6 +135,90 @@ class ExchangeFilterTest {
       assertThat(statusAfter(null)).isEqualTo(500);
       assertThat(log.failures()).hasSize(2);
     }
+  }
+
+  @Test
+  void deferredRouteGetsAVirtualThreadAndRespondsOnAThreadOfTheServer() {
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    PayaraUpload upload = defer(_ -> thread.complete(Thread.currentThread()));
+
+    resume(upload);
+
+    assertThat(thread.join().isVirtual()).isTrue();
+    assertThat(upload.status()).isEqualTo(202);
+    assertThat(upload.isAsyncStarted()).isFalse();
+    awaitFreeMemory();
+  }
+
+  @Test
+  void deferredRouteNeitherReadsNorAnswersTheRequestThatPayaraHasReused() {
+    CompletableFuture<Void> members = new CompletableFuture<>();
+    CompletableFuture<String> seen = new CompletableFuture<>();
+    PayaraUpload upload =
+        defer(
+            request -> {
+              members.join();
+              seen.complete(request.getQueryString());
+            });
+
+    upload.server.isAborted = true;
+    upload.server.getCoyoteRequest().queryString().setString("key=of-another-client");
+    members.complete(null);
+    awaitFreeMemory();
+
+    assertThat(seen.join()).isNull();
+    assertThat(upload.server.queue).isEmpty();
+    assertThat(upload.status()).isNotEqualTo(202);
+  }
+
+  @Test
+  void deferredRouteKeepsItsMemoryAfterItsConnectionHasEnded() throws IOException {
+    CompletableFuture<Void> members = new CompletableFuture<>();
+    PayaraUpload upload = defer(_ -> members.join());
+
+    upload.timeOut();
+    assertThat(guarded.memory.taken()).isPositive();
+
+    members.complete(null);
+    awaitFreeMemory();
+  }
+
+  @Test
+  void filterEndsOnlyAfterTheResponseOfADeferredRouteHasLeft() {
+    PayaraUpload upload = defer(_ -> {});
+    Thread stop = Thread.startVirtualThread(filter::destroy);
+    await().atMost(Duration.ofMinutes(1)).until(() -> stop.getState() == Thread.State.WAITING);
+
+    resume(upload);
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> !stop.isAlive());
+  }
+
+  /** Dispatches a request whose deferred route does {@code work}, and responds with 202. */
+  private PayaraUpload defer(Consumer<HttpServletRequest> work) {
+    PayaraUpload upload = new PayaraUpload(CLIENT, Map.of());
+    upload.setAttribute(
+        ExchangeFilter.LOG_CONTEXT, LogContext.request("id", new RepeatedLines(() -> 0)));
+    upload.route =
+        (in, _) ->
+            Deferral.defer(
+                (HttpServletRequest) in,
+                copy -> {
+                  work.accept(copy);
+                  return Response.accepted(Map.of()).build();
+                });
+    upload.sendPipelined(filter);
+    upload.server.hasReturned = true;
+    return upload;
+  }
+
+  private static void resume(PayaraUpload upload) {
+    await().atMost(Duration.ofMinutes(1)).until(() -> !upload.server.queue.isEmpty());
+    upload.server.queue.remove().run();
+  }
+
+  private void awaitFreeMemory() {
+    await().atMost(Duration.ofMinutes(1)).until(() -> guarded.memory.taken() == 0);
   }
 
   private int statusAfter(String failure) {

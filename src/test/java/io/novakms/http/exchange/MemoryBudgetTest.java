@@ -97,6 +97,64 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void deferredRequestsOfAnAppCountOnlyWithTheirMemory() {
+    List<Reservation> waiting =
+        IntStream.range(0, 500).mapToObj(_ -> deferred(large, 1, 1)).toList();
+    waiting.forEach(Reservation::reserveWait);
+
+    ofApp(client(large, 1, false), 1).close();
+
+    waiting.forEach(request -> request.handled(KB));
+    waiting.forEach(Reservation::close);
+    assertThat(large.owners()).isZero();
+  }
+
+  @Test
+  void unsentRefusalsOfDeferredRoutesDoNotCountAsRequestsOfTheirClient() {
+    for (int i = 0; i < 128; i++) {
+      Reservation refused = client(large, 1, false);
+      refused.leaveServerThread();
+      refused.handled(KB);
+    }
+
+    assertThatCode(() -> client(large, 1, false)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void waitingRequestsLeaveAQuarterOfTheirAppsShare() {
+    Reservation first = holding(deferred(budget, 1, 1), 226);
+    first.reserveWait();
+
+    Reservation second = deferred(budget, 1, 2);
+
+    assertThatThrownBy(second::reserveWait).isInstanceOf(RateLimitedException.class);
+    assertThat(second.isOverload()).isTrue();
+    assertThatCode(deferred(budget, 2, 1)::reserveWait).doesNotThrowAnyException();
+  }
+
+  @Test
+  void waitingRequestsOfAllAppsLeaveAQuarterOfTheirMemory() {
+    Reservation first = holding(deferred(budget, 1, 1), 33);
+    first.reserveWait();
+    holding(deferred(budget, 2, 2), 240).reserveWait();
+    holding(deferred(budget, 3, 3), 220).reserveWait();
+
+    try (Reservation ofBusyApp = deferred(budget, 3, 4)) {
+      assertThatThrownBy(ofBusyApp::reserveWait).isInstanceOf(RateLimitedException.class);
+    }
+    assertThatCode(deferred(budget, 4, 4)::reserveWait).doesNotThrowAnyException();
+    assertThatThrownBy(deferred(budget, 5, 5)::reserveWait)
+        .isInstanceOf(RateLimitedException.class);
+    assertThatCode(first::reserveWait).doesNotThrowAnyException();
+  }
+
+  private static Reservation deferred(MemoryBudget budget, int app, int client) {
+    Reservation request = client(budget, client, false);
+    request.leaveServerThread();
+    return ofApp(request, app);
+  }
+
+  @Test
   void slowestAtASharedAddressMakesRoomForTheNext() {
     Reservation first = holding(everybody(1), 150);
     holding(everybody(2), 140);

@@ -70,6 +70,10 @@ final class PayaraUpload extends HttpServletRequestWrapper {
   int finish() {
     body.complete(0);
     await(dispatch);
+    return status();
+  }
+
+  int status() {
     return response.getStatus();
   }
 
@@ -113,6 +117,11 @@ final class PayaraUpload extends HttpServletRequestWrapper {
   @Override
   public String getRequestURI() {
     return getServletPath();
+  }
+
+  @Override
+  public String getContextPath() {
+    return "";
   }
 
   @Override

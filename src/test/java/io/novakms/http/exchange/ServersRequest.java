@@ -2,8 +2,8 @@ package io.novakms.http.exchange;
 
 import java.io.Closeable;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +28,7 @@ abstract class ServersRequest extends Request {
     int mostQueued;
 
     /** What the threads for requests are to do. */
-    final Queue<Runnable> queue = new ArrayDeque<>();
+    final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
     /** Whether the request, which is asynchronous, has left its dispatch. */
     boolean hasReturned;

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,12 +62,11 @@ class PersonSafeguardsTest {
   }
 
   @Test
-  void requestCountsAgainstTheAppsRequestsInProgress() {
+  void requestCountsAgainstTheAppsMemory() {
     start(Map.of());
-    IntStream.range(0, 31).forEach(i -> guarded.memory.begin(false).ofApp(GuardedNode.APP));
     assertOk(send());
 
-    guarded.memory.begin(false).ofApp(GuardedNode.APP);
+    guarded.fillShareOfApp();
 
     assertStatus(send(), 429, "in progress");
   }

@@ -16,7 +16,6 @@ import io.novakms.testing.TestCaller;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,8 +76,7 @@ class RefusalStepsTest {
       case NO_MEMORY -> guarded.leaveMemory(100_000);
       case WALLET_OVER_LIMIT ->
           guarded.node.limits.checkCost(guarded.client(), caller.wallet(), 6_000);
-      case APP_OVER_SHARE ->
-          IntStream.range(0, 32).forEach(i -> guarded.memory.begin(false).ofApp(GuardedNode.APP));
+      case APP_OVER_SHARE -> guarded.fillShareOfApp();
       case HANDLER_REFUSES -> {
         return request -> {
           throw new KmsException(KmsException.Kind.NOT_FOUND, "there is no such key");

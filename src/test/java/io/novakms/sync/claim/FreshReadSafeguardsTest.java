@@ -28,7 +28,6 @@ class FreshReadSafeguardsTest {
   private final ClaimNode a = cluster.get(0);
   private final ClaimNode b = cluster.get(1);
   private final ClaimNode c = cluster.get(2);
-  private int longWaits;
 
   @BeforeEach
   void store() {
@@ -282,18 +281,6 @@ class FreshReadSafeguardsTest {
   }
 
   @Test
-  void onlyAReadThatWaitsLongTakesAPlace() {
-    read(a);
-    longWaits = 0;
-    read(a);
-    assertThat(longWaits).isZero();
-
-    cluster.delay(Duration.ofMillis(300));
-    read(a);
-    assertThat(longWaits).isPositive();
-  }
-
-  @Test
   void failingMemberIsReplacedAtOnce() {
     read(a);
     ClaimNode asked = b.count(ReadRequest.TYPE) > 0 ? b : c;
@@ -377,7 +364,6 @@ class FreshReadSafeguardsTest {
   }
 
   private Reader reader(ClaimNode node, boolean isConsistent, boolean mayClaim) {
-    return new Reader(
-        node.secret, APP, isConsistent, mayClaim, () -> longWaits++, IllegalStateException::new);
+    return new Reader(node.secret, APP, isConsistent, mayClaim);
   }
 }

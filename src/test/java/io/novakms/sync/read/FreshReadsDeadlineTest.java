@@ -20,8 +20,7 @@ class FreshReadsDeadlineTest {
   private final ClaimCluster cluster = new ClaimCluster(3);
   private final ClaimNode a = cluster.get(0);
   private final FreshReads reads = new FreshReads(a.readParts, a.writes, () -> true);
-  private final Reader reader =
-      new Reader(SECRET, APP, false, true, () -> {}, IllegalStateException::new);
+  private final Reader reader = new Reader(SECRET, APP, false, true);
 
   @Test
   void listFailsAtOnceIfAMajorityIsUnreachable() {

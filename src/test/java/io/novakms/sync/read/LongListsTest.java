@@ -144,7 +144,7 @@ class LongListsTest {
   }
 
   private List<String> list(Optional<String> after, int limit) {
-    Reader reader = new Reader(SECRET, APP, false, true, () -> {}, IllegalStateException::new);
+    Reader reader = new Reader(SECRET, APP, false, true);
     return reads.list(reader, "", after, limit).keys();
   }
 }

@@ -3,8 +3,6 @@ package io.novakms.sync.read;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.read.ScriptedMembers.memory;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.novakms.message.ReadResponse;
 import io.novakms.message.RecordData;
@@ -158,16 +156,12 @@ class PollTest {
   }
 
   @Test
-  void appWithManySlowReadsIsRefusedUntilOneEnds() {
-    List<Poll> polls = Stream.generate(members::poll).limit(25).toList();
-    members.pass(100);
-    polls.get(0).close();
+  void pollCountsAsWaitingUntilItIsClosed() {
+    List<Poll> polls = Stream.generate(members::poll).limit(500).toList();
 
-    assertThatIllegalStateException().isThrownBy(members::poll).withMessage("too many reads");
+    polls.getFirst().close();
 
-    polls.get(1).close();
-    assertThatNoException().isThrownBy(members::poll);
-    assertThat(members.links.waiting.count()).isEqualTo(24);
+    assertThat(members.links.waiting.count()).isEqualTo(499);
   }
 
   @Test
@@ -180,7 +174,6 @@ class PollTest {
     assertThat(poll.await(Long.MAX_VALUE, Duration.ofSeconds(1))).isTrue();
 
     assertThat(members.cluster.nowMs() - before).isEqualTo(2 * 3 / 2 + 25);
-    assertThat(members.longWaits).isZero();
   }
 
   /** Returns whether the poll used the answer. */

@@ -34,7 +34,6 @@ final class ScriptedMembers {
   final MemberLinks links;
   final List<Message> sent = new ArrayList<>();
   final List<Wallet> askedForStatus = new ArrayList<>();
-  int longWaits;
 
   /** A request to {@code member}, and its pending response. */
   record Message(Wallet member, ReadRequest request, CompletableFuture<JsonNode> response) {
@@ -94,13 +93,7 @@ final class ScriptedMembers {
   }
 
   Reader reader(VerifiedSecret secret, boolean isConsistent) {
-    return new Reader(
-        secret,
-        APP,
-        isConsistent,
-        true,
-        () -> longWaits++,
-        () -> new IllegalStateException("too many reads"));
+    return new Reader(secret, APP, isConsistent, true);
   }
 
   /** Begins the poll of a default read. */
