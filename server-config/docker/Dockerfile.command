@@ -10,6 +10,7 @@ ARG FILES=.
 COPY ${FILES}/bin /opt/nova-kms/bin
 COPY ${FILES}/lib /opt/nova-kms/lib
 ENV PATH=/opt/nova-kms/bin:$PATH
+RUN ["nova-kms", "--prepare"]
 
 USER 10001:10001
 ENTRYPOINT ["nova-kms"]

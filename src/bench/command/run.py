@@ -2,7 +2,7 @@
 
     python3 src/bench/command/run.py FORMER [PART...]
 
-FORMER is the `bin` directory of another release. It needs `mvn package`, Linux, `age`, OpenSSL 3.5
+FORMER is the `bin` directory of another release. It needs `mvn package`, Linux, OpenSSL 3.5
 and, in this interpreter, the Python client. Both releases call one development node of this
 release, and take turns.
 """
@@ -11,6 +11,7 @@ import argparse
 import json
 import os
 import resource
+import shutil
 import statistics
 import subprocess
 import sys
@@ -55,9 +56,11 @@ class Bench:
         fields = Path(f"/proc/{self.node.pid}/stat").read_text().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
-    def against_former(self, name: str, command: str) -> None:
+    def against_former(self, name: str, command: str, release: Path = BIN) -> None:
         """Reports a command's CPU time and elapsed time against the other release's."""
-        pairs = [(self.run(command), self.run(command, self.former)) for _ in range(self.rounds)]
+        pairs = [
+            (self.run(command, release), self.run(command, self.former)) for _ in range(self.rounds)
+        ]
         report(name, [(ours[0], former[0]) for ours, former in pairs])
         report("  elapsed", [(ours[1], former[1]) for ours, former in pairs])
 
@@ -70,16 +73,21 @@ def report(name: str, pairs: list[tuple[float, float]]) -> None:
 
 
 def start(bench: Bench) -> None:
-    """Short commands, before and after the script has archived their classes."""
-    bench.run("printf value | tee file | nova-kms kv put key")
-    bench.against_former("kv get, first uses", "XDG_CACHE_HOME=$(mktemp -dp .) nova-kms kv get key")
-    bench.run("age -e -j nova-kms -o file.age file")
-    uses = []
-    while not any(bench.directory.glob("nova-kms/classes-*/*.jsa")) and len(uses) < 20:
-        uses.append(bench.run("nova-kms kv get key")[0])
-    report("kv get that creates the archive", [(uses[-1], uses[0])])
-    bench.against_former("kv get", "nova-kms kv get key")
-    bench.against_former("age -d", "age -d -j nova-kms file.age")
+    """Short commands, without and with the ahead-of-time cache."""
+    bench.run("printf value | nova-kms kv put key")
+    bench.run("printf value | nova-kms kv put nova-kms/secrets/A")
+    image = bench.directory / "image"
+    for part in "bin", "lib":
+        shutil.copytree(BIN.parent / part, image / part)
+    creation = bench.run("nova-kms --prepare", image / "bin")[0]
+    first = "unset HOME XDG_CACHE_HOME; nova-kms"
+    report("--prepare, against a first kv get", [(creation, bench.run(f"{first} kv get key")[0])])
+    bench.against_former("first kv get, not prepared", f"{first} kv get key")
+    bench.against_former("first kv get", f"{first} kv get key", image / "bin")
+    bench.against_former("first run", f"{first} run --secret A -- true", image / "bin")
+    for _ in range(9):
+        bench.run("nova-kms kv get key", bench.former)
+    bench.against_former("later kv get", "nova-kms kv get key", image / "bin")
 
 
 def hashing(bench: Bench) -> None:

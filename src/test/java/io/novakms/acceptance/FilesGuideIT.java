@@ -266,6 +266,8 @@ class FilesGuideIT {
   private static Launcher asApp(DevCluster dev, int index) {
     return new Launcher(directory)
         .with("HOME", directory)
+        // The command may still be creating its cache when the test's directory is deleted.
+        .with("XDG_CACHE_HOME", Path.of("target", "files-guide-cache").toAbsolutePath())
         .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(dev))
         .with("NOVA_KMS_CLIENT_CLUSTER_KEY", "none")
         .with("NOVA_KMS_APP_KEYS", dev.apps().get(index).files().directory());
