@@ -108,6 +108,16 @@ mv "$work/default-web.xml" "$home/config"
 mv "$work/cacerts.p12" "$home/config"
 [ -n "$war" ] || exit 0
 
+# The archive extends one of Java's own classes, which a Java from jlink lacks for compact headers.
+set -- -XX:-UseBASE64Intrinsics -XX:+UseCompactObjectHeaders
+if ! "$java" "$@" -Xshare:on -version > /dev/null 2>&1; then
+  set -- "$@" "-XX:SharedArchiveFile=$home/java.jsa"
+  "$java" "$@" -Xmx512m -Xshare:dump > "$work/log" 2>&1 || {
+    cat "$work/log" >&2
+    fail "Java could not archive its own classes, see above"
+  }
+fi
+
 # Nothing listens on port 9, the discard port.
 mkdir "$work/root"
 cp -R "$home/config" "$home/docroot" "$home/lib" "$work/root"
@@ -125,7 +135,7 @@ END
     KMS_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000002 \
     KMS_APP_ID=1 KMS_DATA_DIR=none NODE_URL=http://127.0.0.1:9 CAPSULE_API_URL=http://127.0.0.1:9 \
     KMS_PEER_ATTESTATION=observe \
-    "$java" -Xms384m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UseBASE64Intrinsics \
+    "$java" -Xms384m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$@" \
     -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS "-Djdk.net.hosts.file=$work/hosts" \
     "-XX:ArchiveClassesAtExit=$home/classes.part" -Xlog:cds=off -Xlog:cds+dynamic=off \
     "@$home/java.options" --rootdir "$work/root" --prebootcommandfile "$work/preboot.asadmin" \

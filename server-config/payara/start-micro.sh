@@ -25,6 +25,8 @@ case $("$java" -fullversion 2>&1) in
     ;;
 esac
 quiet="-Xlog:cds=off -Xlog:cds+dynamic=off"
+# Makes each object's header 4 bytes smaller. An archive of classes fits only one size of headers.
+headers=-XX:+UseCompactObjectHeaders
 
 # Succeeds if a node runs in the working directory. Otherwise it locks the directory, and Java inherits the lock.
 # A machine may lack flock or file locks, so processes are also recognized by their arguments.
@@ -156,7 +158,7 @@ while [ "$left" -gt 0 ]; do
   archive=-XX:SharedArchiveFile=$home/classes.jsa
   classes=$home/launch-micro.jar:$home/nova-kms-payara.jar
   # shellcheck disable=SC2086 # Two options.
-  if runs_with $quiet "$archive" -cp "$classes"; then
+  if runs_with $quiet "$headers" "$archive" -cp "$classes"; then
     set -- "$@" $quiet "$archive"
   else
     echo "start-micro.sh: $home/classes.jsa is damaged, and not used: run prepare-micro.sh again" >&2
@@ -235,6 +237,8 @@ case " $* $inherited " in
     if runs_with "$threshold"; then set -- -XX:-G1UseAdaptiveIHOP "$threshold" "$@"; fi
     ;;
 esac
+# This comes last, because the pattern above could take it for the beginning of a collector's option.
+set -- "$headers" "$@"
 # Whether something listens at the port $1. Only Linux tells.
 is_taken() {
   awk -v "port=$(printf ':%04X' "$1" 2> /dev/null)" \

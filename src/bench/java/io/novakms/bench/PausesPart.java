@@ -79,7 +79,7 @@ final class PausesPart implements Part {
             "NONCE_RATE_LIMIT_PER_MINUTE",
             "10000000");
     try (StartupStage stage =
-        new StartupStage(directory, List.of(options.split(" +")), environment)) {
+        new StartupStage(directory, Optional.empty(), List.of(options.split(" +")), environment)) {
       List<AppClient> clients = stage.addApp(CALLERS, data, size.records(), VALUE_BYTES);
       double peak =
           stage.peakResident(

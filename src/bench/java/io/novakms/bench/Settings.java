@@ -22,8 +22,8 @@ import java.util.Set;
  * @param tls {@code bench.load.tls}: whether they come over HTTPS; always where a node in an
  *     enclave is measured, which serves nothing else
  * @param nodeOptions {@code bench.load.java}: further options of the node's JVM, by blanks
- * @param former {@code bench.former}: the WAR of another release, which the parts {@code enclave}
- *     and {@code writes} measure in the same run; by default none
+ * @param former {@code bench.former}: the WAR of another release, which the parts {@code enclave},
+ *     {@code writes} and {@code startup} measure in the same run; by default none
  * @param directory where the results go
  */
 record Settings(

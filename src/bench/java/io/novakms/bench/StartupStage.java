@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * the files of {@code server-config/payara}, its keys in a file and its secret in its settings.
  */
 final class StartupStage implements AutoCloseable {
-  private static final Path FILES = Path.of("server-config", "payara").toAbsolutePath();
+  private static final Path FILES = Path.of("server-config", "payara");
   private static final String ON_LOOPBACK =
       "set configs.config.server-config.network-config.network-listeners.network-listener"
           + ".https-listener.address=127.0.0.1\n";
@@ -55,6 +55,8 @@ final class StartupStage implements AutoCloseable {
   private static final int OK = 200;
   private static final byte[] SECRET = Samples.bytes(MasterSecret.BYTES, 15);
 
+  private final Path war;
+  private final Path files;
   private final List<String> javaOptions;
   private final Map<String, String> environment;
   private final NodeContact node;
@@ -65,13 +67,19 @@ final class StartupStage implements AutoCloseable {
   private final int port = FreePorts.next();
   private final int healthPort = FreePorts.next();
 
-  /** Starts the chain, and registers the node, whose keys it makes. */
-  StartupStage(Path directory) {
-    this(directory, List.of("-Xmx1g"), Map.of());
-  }
-
-  /** As above, for a node with these Java options and further settings. */
-  StartupStage(Path directory, List<String> javaOptions, Map<String, String> environment) {
+  /**
+   * Starts the chain, and registers the node, whose keys it makes.
+   *
+   * @param former the WAR of another release, in its unpacked archive or its clone's {@code target}
+   * @param environment further settings of the node
+   */
+  StartupStage(
+      Path directory,
+      Optional<Path> former,
+      List<String> javaOptions,
+      Map<String, String> environment) {
+    this.war = former.orElseGet(StartupStage::builtWar);
+    this.files = former.map(StartupStage::filesBeside).orElse(FILES.toAbsolutePath());
     this.javaOptions = javaOptions;
     this.environment = environment;
     this.directory = directory.toAbsolutePath();
@@ -84,7 +92,7 @@ final class StartupStage implements AutoCloseable {
     try {
       Files.writeString(
           file("preboot.asadmin"),
-          Files.readString(FILES.resolve("micro-preboot.asadmin")) + ON_LOOPBACK);
+          Files.readString(files.resolve("micro-preboot.asadmin")) + ON_LOOPBACK);
       node = register();
     } catch (IOException e) {
       chain.close();
@@ -218,7 +226,7 @@ final class StartupStage implements AutoCloseable {
   void prepare(Path server) {
     ProcessBuilder builder =
         new ProcessBuilder(
-            FILES.resolve("prepare-micro.sh").toString(), server.toString(), war().toString());
+            files.resolve("prepare-micro.sh").toString(), server.toString(), war.toString());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     try {
       if (builder.inheritIO().start().waitFor() != 0) {
@@ -270,13 +278,18 @@ final class StartupStage implements AutoCloseable {
             contracts.kmsAppId().toString()));
   }
 
-  private static Path war() {
+  private static Path filesBeside(Path war) {
+    Path inArchive = war.resolveSibling(FILES);
+    return Files.isDirectory(inArchive) ? inArchive : war.getParent().resolveSibling(FILES);
+  }
+
+  private static Path builtWar() {
     return Path.of(System.getProperty("kms.war", "target/nova-kms.war")).toAbsolutePath();
   }
 
   private List<String> command(Path server) {
     return List.of(
-        FILES.resolve("start-micro.sh").toString(),
+        files.resolve("start-micro.sh").toString(),
         "-Dkms.https.port=" + port,
         "-Djavax.net.ssl.keyStore=" + file("tls.p12"),
         "-Djavax.net.ssl.keyStoreType=PKCS12",
@@ -286,9 +299,9 @@ final class StartupStage implements AutoCloseable {
         "--prebootcommandfile",
         file("preboot.asadmin").toString(),
         "--postbootcommandfile",
-        FILES.resolve("micro-postboot.asadmin").toString(),
+        files.resolve("micro-postboot.asadmin").toString(),
         "--logproperties",
-        FILES.resolve("micro-logging.properties").toString(),
+        files.resolve("micro-logging.properties").toString(),
         "--nohazelcast",
         "--disablephonehome",
         "--sslcert",
@@ -296,7 +309,7 @@ final class StartupStage implements AutoCloseable {
         "--contextroot",
         "/",
         "--deploy",
-        war().toString());
+        war.toString());
   }
 
   private void awaitOpen(Process process, Path log) {

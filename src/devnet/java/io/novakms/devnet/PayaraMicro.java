@@ -28,6 +28,7 @@ final class PayaraMicro {
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-XX:-UseBASE64Intrinsics",
+          "-XX:+UseCompactObjectHeaders",
           "-Djava.awt.headless=true",
           // Side by side the server's services may trip over each other, and end it.
           "-Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS");

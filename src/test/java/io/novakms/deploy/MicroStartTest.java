@@ -195,6 +195,29 @@ class MicroStartTest {
   }
 
   @Test
+  void headersAreCompactUnlessTheOperatorTurnsThemOff() throws Exception {
+    assertThat(started("-XX:-UseCompactObjectHeaders", "-jar", "micro.jar"))
+        .containsSubsequence("-XX:+UseCompactObjectHeaders", "-XX:-UseCompactObjectHeaders");
+  }
+
+  @Test
+  void archiveHasCompactHeadersEvenIfJavaBringsNoneWithThem() throws Exception {
+    Files.createFile(directory.resolve("micro.jar"));
+    installPreparable("micro was successfully deployed in 3 milliseconds.");
+    Path calls = directory.resolve("calls");
+    Files.writeString(
+        directory.resolve("jdk/bin/java"),
+        "echo \"$*\" >> '%s'; case $* in *-Xshare:on*) exit 1 ;; esac\n".formatted(calls),
+        StandardOpenOption.APPEND);
+
+    assertThat(preparing()).contains("prepared: ");
+    assertThat(Files.readAllLines(calls))
+        .filteredOn(call -> call.contains("-Xshare:dump") || call.contains("ArchiveClassesAtExit"))
+        .hasSize(2)
+        .allSatisfy(call -> assertThat(call).contains("+UseCompactObjectHeaders", "/java.jsa"));
+  }
+
+  @Test
   void base64IntrinsicIsOff() throws Exception {
     assertThat(started("-jar", "micro.jar")).contains("-XX:-UseBASE64Intrinsics");
   }
