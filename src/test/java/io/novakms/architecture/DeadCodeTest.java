@@ -85,7 +85,7 @@ class DeadCodeTest {
     return member.getModifiers().contains(JavaModifier.SYNTHETIC)
         || member.getName().equals("<clinit>")
         || member.getName().equals("main")
-            && Set.of("JarLauncher", "Main").contains(type.getSimpleName())
+            && Set.of("JarLauncher", "Main", "TrainingRun").contains(type.getSimpleName())
         || member.getName().equals("premain")
         || name(member).equals(BY_REFLECTION)
         || type.isAnnotation()
