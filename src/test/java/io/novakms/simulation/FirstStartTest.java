@@ -48,6 +48,7 @@ class FirstStartTest {
           "awaiting_copy",
           "journal_loading",
           "awaiting_snapshot",
+          "awaiting_locks",
           "warming_up");
 
   private static final Set<String> WAITING_FINDINGS =
