@@ -249,7 +249,7 @@ public final class StaleData {
     if (!isLatest.isDone()) {
       return Optional.of(new NotReady(Reason.JOURNAL_LOADING, age + ": this node checks it"));
     }
-    boolean isKept = isLatest.resultNow();
+    boolean isKept = isLatest.getNow(false);
     isLatest = null;
     return isKept
         ? keep(age + "; it is read, because it has all that this node has acknowledged")
