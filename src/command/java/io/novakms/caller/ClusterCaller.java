@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -35,6 +37,9 @@ public final class ClusterCaller {
   private final Optional<Supplier<ObjectNode>> attestation;
   private final Supplier<Duration> timeLeft;
   private final Runnable onBusy;
+
+  /** Calls that met a busy node take turns, or their probes would use up all that it allows. */
+  private final Semaphore turnAtBusyNode = new Semaphore(1, true);
 
   /** Each call begins here, so that a silent node delays only one of a command's calls. */
   private final AtomicInteger lastServing = new AtomicInteger();
@@ -151,8 +156,33 @@ public final class ClusterCaller {
   }
 
   private JsonNode inTurn(Function<NodeCaller, JsonNode> request) {
+    AtomicBoolean hasTurn = new AtomicBoolean();
+    Runnable beforePause =
+        () -> {
+          onBusy.run();
+          hasTurn.set(hasTurn.get() || awaitTurn());
+        };
+    try {
+      return inRounds(
+          request, new Pauses(timeLeft.get(), System::nanoTime, Pauses::sleep, beforePause));
+    } finally {
+      if (hasTurn.get()) {
+        turnAtBusyNode.release();
+      }
+    }
+  }
+
+  private boolean awaitTurn() {
+    try {
+      return turnAtBusyNode.tryAcquire(timeLeft.get().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private JsonNode inRounds(Function<NodeCaller, JsonNode> request, Pauses pauses) {
     Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
-    Pauses pauses = new Pauses(timeLeft.get(), System::nanoTime, Pauses::sleep, onBusy);
     do {
       int first = lastServing.get();
       for (int i = 0; i < nodes.size(); i++) {

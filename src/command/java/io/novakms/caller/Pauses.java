@@ -17,6 +17,7 @@ final class Pauses {
 
   private static final int MAX_ROUNDS_IN_OUTAGE = 3;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
+  private static final int MAX_DOUBLINGS = 3;
   private static final double MAX_SPREAD = 1.25;
 
   private final Ticker ticker;
@@ -24,6 +25,7 @@ final class Pauses {
   private final Runnable onBusy;
   private final long end;
   private int roundsInOutage;
+  private int busyRounds;
 
   /**
    * Starts the call's time.
@@ -57,10 +59,11 @@ final class Pauses {
           && ++roundsInOutage < MAX_ROUNDS_IN_OUTAGE
           && sleep.test(MIN_PAUSE);
     }
+    // A node names the pause for one request, but a write may need a read before it.
+    long leastMs = MIN_PAUSE.toMillis() << Math.min(busyRounds++, MAX_DOUBLINGS);
     // The commands of a fleet must not all return at the same moment.
     double spread = ThreadLocalRandom.current().nextDouble(1, MAX_SPREAD);
-    Duration pause =
-        Duration.ofMillis((long) (Math.max(asked.get().toMillis(), MIN_PAUSE.toMillis()) * spread));
+    Duration pause = Duration.ofMillis((long) (Math.max(asked.get().toMillis(), leastMs) * spread));
     if (pause.compareTo(Duration.ofNanos(end - ticker.nanos())) >= 0) {
       return false;
     }

@@ -27,7 +27,9 @@ class PausesTest {
       int status, String code, String asked, int seconds) {
     awaitAll(failure(status, code, asked), CallException.noResponse("down", null));
 
-    Duration longest = Duration.ofMillis(1250L * seconds);
+    Duration longest = Duration.ofSeconds(10);
+    assertThat(slept.getFirst()).isLessThanOrEqualTo(Duration.ofMillis(1250L * seconds));
+    assertThat(slept.getLast()).isGreaterThanOrEqualTo(Duration.ofSeconds(8));
     assertThat(slept)
         .allSatisfy(pause -> assertThat(pause).isBetween(Duration.ofSeconds(seconds), longest));
     assertThat(elapsed()).isBetween(Pauses.DEADLINE.minus(longest), Pauses.DEADLINE);
