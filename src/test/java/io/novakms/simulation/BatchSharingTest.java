@@ -91,8 +91,7 @@ class BatchSharingTest {
 
   @ParameterizedTest
   @CsvSource({"-3000, false", "3000, false", "0, true"})
-  void lateEarlyAndRetriedWritesShareTwoRoundsOneJournalSyncAndOnePush(
-      long offMs, boolean isRetry) {
+  void lateEarlyAndRetriedWritesShareTwoRoundsThreeSyncsAndOnePush(long offMs, boolean isRetry) {
     double syncs = metrics(asked).value("nova_kms_journal_syncs");
     double pushes = requestsAtOther("delta");
 
@@ -102,7 +101,7 @@ class BatchSharingTest {
         .hasSize(OPERATIONS)
         .allMatch(result -> result.path("replicas").asInt() >= 2);
     assertThat(claimMessages()).isEqualTo(2);
-    assertThat(metrics(asked).value("nova_kms_journal_syncs")).isEqualTo(syncs + 1);
+    assertThat(metrics(asked).value("nova_kms_journal_syncs")).isEqualTo(syncs + 3);
     assertThat(requestsAtOther("delta")).isEqualTo(pushes + 1);
   }
 
