@@ -876,7 +876,7 @@ paths:
       description: >-
         A batch is not a transaction. Each operation has the guarantees and the audit event of its
         single request. For rate limits, a batch counts as one request per ten operations, rounded
-        up. Operations with ECDSA on NIST curves and with ML-DSA count more, by their CPU time.
+        up. Derivations count less, and ECDSA on NIST curves and ML-DSA more, by their CPU time.
         The request's envelope holds a `BatchRequest`, and the response's a `BatchResponse`.
       security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}, {devIdentity: []}]
       parameters: [{$ref: "#/components/parameters/AppWallet"}]

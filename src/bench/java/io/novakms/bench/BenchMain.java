@@ -9,6 +9,7 @@ public final class BenchMain {
           new PolicyPart(),
           new LedgerPart(),
           new UsagePart(),
+          new CostPart(),
           new LoadPart(),
           new EnclavePart(),
           new ChannelPart(),

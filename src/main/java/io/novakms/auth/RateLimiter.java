@@ -28,6 +28,8 @@ public final class RateLimiter {
   static final int MAX_CLIENTS = 16_384;
   static final String TOO_MANY_UNKNOWN = "too many callers that this node does not know yet";
 
+  private static final String BY_COST =
+      ". A batch, a costly algorithm or a large body can count as several requests. ";
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -66,7 +68,7 @@ public final class RateLimiter {
 
   /** Lets {@code perMinute} requests of each client through. */
   public RateLimiter(int perMinute, Ticker ticker) {
-    this(always(perMinute), ticker, "");
+    this(always(perMinute), ticker, "", MINUTE);
   }
 
   /** Creates a limiter that counts requests by their cost. Its refusals name {@code step}. */
@@ -76,21 +78,27 @@ public final class RateLimiter {
 
   /** As above, with a rate for each client; a client without one is not limited. */
   static RateLimiter byCost(Function<Object, Optional<Integer>> rates, Ticker ticker, String step) {
-    return new RateLimiter(
-        rates,
-        ticker,
-        ". A batch, a costly algorithm or a large body can count as several requests. " + step);
+    return new RateLimiter(rates, ticker, BY_COST + step, MINUTE);
   }
 
-  private RateLimiter(Function<Object, Optional<Integer>> rates, Ticker ticker, String advice) {
+  /** Creates a limiter for {@link #charge}, whose debts can take longer than a minute to repay. */
+  static RateLimiter withDebts(int perMinute, Ticker ticker, String step) {
+    return new RateLimiter(always(perMinute), ticker, BY_COST + step, Duration.ofHours(1));
+  }
+
+  /** A client that is idle for {@code remembered} starts again with a full bucket. */
+  private RateLimiter(
+      Function<Object, Optional<Integer>> rates,
+      Ticker ticker,
+      String advice,
+      Duration remembered) {
     this.rates = rates;
     this.advice = advice;
     TickerMeter meter = new TickerMeter(ticker);
     this.buckets =
         Caffeine.newBuilder()
             .maximumSize(MAX_CLIENTS)
-            // A bucket that was not touched for a minute is full, as a new one is.
-            .expireAfterAccess(MINUTE)
+            .expireAfterAccess(remembered)
             .ticker(ticker::nanos)
             // Evicting here, not on a pool of the JVM that belongs to the server.
             .executor(Runnable::run)
@@ -197,6 +205,18 @@ public final class RateLimiter {
     allowanceOf(wallet).bucket.consumeIgnoringRateLimits(tokens);
   }
 
+  /**
+   * Checks that the bucket of {@code wallet} has a token, without taking it.
+   *
+   * @throws RateLimitedException if it has none; it says when the debt will be repaid
+   */
+  void checkCredit(Wallet wallet) {
+    Allowance allowance = buckets.getIfPresent(wallet);
+    if (allowance != null && allowance.bucket.getAvailableTokens() < 1) {
+      throw refusal(allowance.bucket, 1, "the requests of this wallet have caused too much work");
+    }
+  }
+
   /** Like {@link #checkWallet}, for any client. {@code why} is the message of a refusal. */
   void count(Object client, int tokens, int total, String why) {
     if (rates.apply(client).isEmpty()) {
@@ -207,10 +227,14 @@ public final class RateLimiter {
     int excess = Math.max(0, total - allowance.perMinute);
     Bucket bucket = allowance.bucket;
     if (tokens > excess && !bucket.tryConsume(tokens - excess)) {
-      refused.increment();
-      long nanos = bucket.estimateAbilityToConsume(total - excess).getNanosToWaitForRefill();
-      throw new RateLimitedException(why, Duration.ofSeconds(nanos / NANOS_PER_SECOND + 1), advice);
+      throw refusal(bucket, total - excess, why);
     }
+  }
+
+  private RateLimitedException refusal(Bucket bucket, int tokens, String why) {
+    refused.increment();
+    long nanos = bucket.estimateAbilityToConsume(tokens).getNanosToWaitForRefill();
+    return new RateLimitedException(why, Duration.ofSeconds(nanos / NANOS_PER_SECOND + 1), advice);
   }
 
   /** How many requests were one too many. */

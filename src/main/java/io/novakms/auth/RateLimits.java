@@ -154,6 +154,7 @@ public final class RateLimits {
     if (limitsPerWallet) {
       refundRequest(client);
       wallets.unknown().admitted(wallet);
+      wallets.work().checkCredit(wallet);
       wallets.admitted().checkWallet(wallet, 1, 1);
     }
   }
@@ -189,12 +190,18 @@ public final class RateLimits {
   }
 
   /**
-   * Counts work that has been done for {@code wallet} as {@code cost} further requests. A limit
-   * that the operator has set is spared, because it may be too low for a few large values.
+   * Counts an answered request of {@code wallet}, which may leave it in debt. A limit that the
+   * operator has set is spared, because it may be too low for a few large values.
+   *
+   * @param size how many further requests its size counts as
+   * @param work how many requests its other work counts as; see {@link WalletRates#work}
    */
-  public void charge(Wallet wallet, long cost) {
-    if (limitsPerWallet && cost > 0) {
-      wallets.admitted().charge(wallet, cost);
+  public void charge(Wallet wallet, long size, long work) {
+    if (limitsPerWallet && size > 0) {
+      wallets.admitted().charge(wallet, size);
+    }
+    if (limitsPerWallet && work > 0) {
+      wallets.work().charge(wallet, work);
     }
   }
 

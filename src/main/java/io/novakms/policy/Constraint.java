@@ -35,6 +35,7 @@ public sealed interface Constraint {
   record OneOf(List<AbiValue> values) implements Constraint {
     @Override
     public void check(String field, SignedValue value, Match match) {
+      match.count(values.size());
       match.require(field, isListed(value, match), "the value is not listed", () -> against(value));
     }
 

@@ -63,6 +63,7 @@ public record ContractCall(FunctionSignature function, List<Constraint> argument
     if (!match.holds()) {
       return;
     }
+    match.count(data.length / PolicyValues.WORD_BYTES);
     Optional<List<CallValue>> values = CallValue.decode(function.parameters(), data);
     match.require(prefix + "arguments", values.isPresent(), "the encoding is not canonical");
     for (int i = 0; i < arguments.size() && values.isPresent() && match.holds(); i++) {

@@ -13,6 +13,7 @@ public final class Match {
   private final Map<String, BigInteger> amounts = new HashMap<>();
   private final PolicyTime time;
   private int passed;
+  private long comparisons;
   private String failure;
   private Supplier<String> values;
   private boolean needsNewerBlock;
@@ -72,6 +73,7 @@ public final class Match {
 
   /** Records a condition that holds. */
   void pass() {
+    count(1);
     if (failure == null) {
       passed++;
     }
@@ -79,7 +81,18 @@ public final class Match {
 
   /** Adds {@code amount} to what the request costs in each of {@code budgets}. */
   void charge(List<String> budgets, BigInteger amount) {
+    count(1L + budgets.size());
     budgets.forEach(budget -> amounts.merge(budget, amount, BigInteger::add));
+  }
+
+  /** Records work that takes as long as {@code more} comparisons. */
+  void count(long more) {
+    comparisons += more;
+  }
+
+  /** Returns the work so far, in comparisons. */
+  long comparisons() {
+    return comparisons;
   }
 
   /** Returns what the request costs in {@code budget}. */

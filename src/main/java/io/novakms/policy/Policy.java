@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -176,11 +177,13 @@ public final class Policy {
    * normal order is.
    *
    * @param self returns the key's own address; it is called only if a constraint needs it
+   * @param comparisons is told how many comparisons each rule has made
    * @return one charge for each budget that the rule names, sorted by name, even if its amount is 0
    * @throws PolicyDeniedException if it may not; the message names the closest rule
    * @throws StaleBlockException if no rule matches, but one would with a block as new as the clock
    */
-  public List<Charge> checkSignable(Signable signable, Supplier<Wallet> self, PolicyTime time) {
+  public List<Charge> checkSignable(
+      Signable signable, Supplier<Wallet> self, PolicyTime time, LongConsumer comparisons) {
     if (rules.isEmpty()) {
       return List.of();
     }
@@ -194,6 +197,7 @@ public final class Policy {
       }
       Match match = new Match(address, time);
       rule.check(signable, time.block(), match);
+      comparisons.accept(match.comparisons());
       if (!match.holds()) {
         closest = new Miss(rule, match).closerOf(closest);
       } else if (match.needsNewerBlock()) {
@@ -216,7 +220,7 @@ public final class Policy {
 
   /** Checks a request with a clock that agrees with the block, so that nothing is undecided. */
   public List<Charge> checkSignable(Signable signable, Supplier<Wallet> self, Instant blockTime) {
-    return checkSignable(signable, self, new PolicyTime(blockTime, blockTime));
+    return checkSignable(signable, self, new PolicyTime(blockTime, blockTime), _ -> {});
   }
 
   /** A rule that does not allow a request. */

@@ -1,6 +1,8 @@
 package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
+import static org.web3j.rlp.RlpDecoder.OFFSET_LONG_LIST;
+import static org.web3j.rlp.RlpDecoder.OFFSET_SHORT_LIST;
 
 import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bouncycastle.util.Arrays;
+import org.bouncycastle.util.BigIntegers;
 import org.web3j.rlp.RlpEncoder;
 import org.web3j.rlp.RlpList;
 import org.web3j.rlp.RlpString;
@@ -103,12 +106,6 @@ public final class EthereumTransaction implements Signable {
     RpcFields fields = new RpcFields(PATH, json, KNOWN);
     if (fields.has("kind") && !STRUCTURED.equals(fields.get("kind").stringValue(null))) {
       throw refused(fields.path("kind"), "has to be '" + STRUCTURED + "', or left out");
-    }
-    // Encoding a list takes quadratic time, so a list that can't fit is refused first.
-    for (String list : List.of("access_list", "authorization_list")) {
-      if (fields.has(list) && minimumBytes(fields.get(list)) > MAX_BYTES) {
-        throw tooLarge();
-      }
     }
     return new EthereumTransaction(fields);
   }
@@ -246,17 +243,24 @@ public final class EthereumTransaction implements Signable {
     for (BigInteger number : trailer) {
       items.add(RlpString.create(number));
     }
-    byte[] list = RlpEncoder.encode(new RlpList(items));
+    byte[] list = rlp(new RlpList(items));
     return type == TransactionType.LEGACY ? list : Arrays.prepend(list, (byte) type.number());
   }
 
-  /** Each element of an array, at any depth, holds an address or a storage key. */
-  private static long minimumBytes(JsonNode json) {
-    long bytes = json.isArray() ? (long) Wallet.BYTES * json.size() : 0;
-    for (JsonNode child : json) {
-      bytes += minimumBytes(child);
+  /** Returns the same as {@link RlpEncoder#encode}, which takes quadratic time for a list. */
+  private static byte[] rlp(RlpType item) {
+    if (!(item instanceof RlpList list)) {
+      return RlpEncoder.encode(item);
     }
-    return bytes;
+    byte[] content =
+        Arrays.concatenate(
+            list.getValues().stream().map(EthereumTransaction::rlp).toArray(byte[][]::new));
+    if (OFFSET_SHORT_LIST + content.length <= OFFSET_LONG_LIST) {
+      return Arrays.prepend(content, (byte) (OFFSET_SHORT_LIST + content.length));
+    }
+    byte[] length = BigIntegers.asUnsignedByteArray(BigInteger.valueOf(content.length));
+    return Arrays.concatenate(
+        new byte[] {(byte) (OFFSET_LONG_LIST + length.length)}, length, content);
   }
 
   private static KmsException tooLarge() {

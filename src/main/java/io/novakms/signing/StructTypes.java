@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -66,6 +69,8 @@ final class StructTypes {
   record Member(String name, String type) {}
 
   private final Map<String, List<Member>> structs;
+  private final Map<String, String> declarations = new HashMap<>();
+  private final Map<String, List<String>> references = new HashMap<>();
   private final Map<String, byte[]> hashes = new HashMap<>();
 
   private StructTypes(Map<String, List<Member>> structs) {
@@ -152,10 +157,19 @@ final class StructTypes {
     return structs.get(type);
   }
 
-  /** The hash of the struct {@code type} with all that it refers to ({@code typeHash}). */
-  byte[] hash(String type) {
+  /**
+   * The hash of the struct {@code type} with all that it refers to ({@code typeHash}).
+   *
+   * @param hashed is told the number of bytes, if they have not been hashed before
+   */
+  byte[] hash(String type, LongConsumer hashed) {
     return hashes.computeIfAbsent(
-        type, t -> Keccak.hash(encoded(t).getBytes(StandardCharsets.US_ASCII)));
+        type,
+        _ -> {
+          byte[] text = encoded(type).getBytes(StandardCharsets.US_ASCII);
+          hashed.accept(text.length);
+          return Keccak.hash(text);
+        });
   }
 
   /** Returns the {@code encodeType} string of the struct {@code type}. */
@@ -163,16 +177,24 @@ final class StructTypes {
     TreeSet<String> others = new TreeSet<>();
     collect(type, others);
     others.remove(type);
-    StringBuilder text = new StringBuilder(declaration(type));
-    others.forEach(other -> text.append(declaration(other)));
-    return text.toString();
+    return Stream.concat(Stream.of(type), others.stream())
+        .map(one -> declarations.computeIfAbsent(one, this::declaration))
+        .collect(Collectors.joining());
   }
 
   /** At most as deep as there are types. */
   private void collect(String type, TreeSet<String> found) {
-    if (structs.containsKey(type) && found.add(type)) {
-      structs.get(type).forEach(member -> collect(elementOfAll(member.type()), found));
+    if (found.add(type)) {
+      references.computeIfAbsent(type, this::referencesOf).forEach(other -> collect(other, found));
     }
+  }
+
+  private List<String> referencesOf(String type) {
+    return structs.get(type).stream()
+        .map(member -> elementOfAll(member.type()))
+        .filter(structs::containsKey)
+        .distinct()
+        .toList();
   }
 
   private String declaration(String type) {

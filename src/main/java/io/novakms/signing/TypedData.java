@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -24,17 +25,19 @@ public final class TypedData implements Signable {
   /** As many words are hashed at most; each takes far more memory than its text may have. */
   private static final int MAX_VALUES = 20_000;
 
+  private final LongConsumer hashed;
   private final StructTypes types;
-  private final String primaryType;
+  private final String encodedType;
   private final TypedValue domain;
   private final TypedValue message;
   private final byte[] digest;
   private int values;
 
-  private TypedData(StrictFields fields) {
+  private TypedData(StrictFields fields, LongConsumer hashed) {
+    this.hashed = hashed;
     JsonNode given = StrictFields.withoutNulls(fields.get("domain"));
     this.types = StructTypes.parse(fields.path("types"), fields.get("types"), given);
-    this.primaryType = fields.text("primaryType");
+    String primaryType = fields.text("primaryType");
     if (types.members(primaryType) == null || primaryType.equals(StructTypes.DOMAIN)) {
       throw refused(fields.path("primaryType"), "must name one of 'types' other than EIP712Domain");
     }
@@ -43,6 +46,7 @@ public final class TypedData implements Signable {
         .only(types.members(StructTypes.DOMAIN).stream().map(Member::name).toList());
     this.domain = struct(fields.path("domain"), StructTypes.DOMAIN, given);
     this.message = struct(fields.path("message"), primaryType, fields.get("message"));
+    this.encodedType = types.encoded(primaryType);
     this.digest = Keccak.hash(PREFIX, domain.encoded(), message.encoded());
   }
 
@@ -54,8 +58,14 @@ public final class TypedData implements Signable {
    *     its type
    */
   public static TypedData parse(JsonNode json) {
+    return parse(json, _ -> {});
+  }
+
+  /** As above, and tells {@code hashed} the length of each type's encoding before it is hashed. */
+  public static TypedData parse(JsonNode json, LongConsumer hashed) {
     return new TypedData(
-        new StrictFields(PATH, json).only(List.of("types", "primaryType", "domain", "message")));
+        new StrictFields(PATH, json).only(List.of("types", "primaryType", "domain", "message")),
+        hashed);
   }
 
   @Override
@@ -70,7 +80,7 @@ public final class TypedData implements Signable {
 
   /** Returns the {@code encodeType} string of the primary type. */
   public String encodedType() {
-    return types.encoded(primaryType);
+    return encodedType;
   }
 
   /** Returns the 32 bytes that are signed for a member of the domain, if it has that member. */
@@ -95,7 +105,7 @@ public final class TypedData implements Signable {
     for (Member member : types.members(type)) {
       members.add(value(fields.path(member.name()), member.type(), fields.get(member.name())));
     }
-    return TypedValue.ofStruct(types.hash(type), members);
+    return TypedValue.ofStruct(types.hash(type, hashed), members);
   }
 
   private TypedValue value(String path, String type, JsonNode value) {

@@ -95,7 +95,7 @@ class RateLimitsTest {
   void limitThatTheOperatorHasSetReplacesThoseOfWallets() {
     ClientAddress address = client("192.0.2.1");
 
-    limits.charge(wallet(1), 6_000);
+    limits.charge(wallet(1), 6_000, 6_000);
     assertThat(passed(200, () -> limits.checkUnregistered(address, wallet(2)))).isEqualTo(200);
     assertThat(passed(7_000, () -> limits.checkRegistered(address, wallet(3)))).isEqualTo(7_000);
 
@@ -119,7 +119,7 @@ class RateLimitsTest {
   @Test
   void refusalAfterLargeResponsesNamesTheWeightsAndTheStep() {
     RateLimits standard = RateLimits.of(TestSettings.with(Map.of()), ticker);
-    standard.charge(wallet(1), 6_000);
+    standard.charge(wallet(1), 6_000, 0);
 
     assertThatThrownBy(() -> standard.checkRegistered(EVERYBODY, wallet(1)))
         .hasMessageContainingAll(
@@ -127,6 +127,17 @@ class RateLimitsTest {
             WEIGHTS,
             "more instances or nodes",
             "RATE_LIMIT_PER_MINUTE above 6000");
+  }
+
+  @Test
+  void debtOfSeveralMinutesIsNotForgottenWhileTheWalletIsIdle() {
+    RateLimits standard = RateLimits.of(TestSettings.with(Map.of()), ticker);
+    standard.charge(wallet(1), 0, 4 * 6_000);
+
+    ticker.advance(Duration.ofMinutes(2));
+
+    assertThatThrownBy(() -> standard.checkRegistered(EVERYBODY, wallet(1)))
+        .hasMessageContaining("try again in 61 s");
   }
 
   @Test

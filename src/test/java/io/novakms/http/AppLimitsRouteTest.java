@@ -58,7 +58,7 @@ class AppLimitsRouteTest extends ServedApp {
     restart(Map.of(LIMIT, "5"));
     ObjectNode batch = TestApp.object();
     ArrayNode operations = batch.putArray("operations");
-    IntStream.range(0, 30)
+    IntStream.range(0, 100)
         .forEach(i -> operations.addObject().put("op", "derive").put("path", "p"));
 
     assertOk(app.send("POST", "/kms/batch", batch));

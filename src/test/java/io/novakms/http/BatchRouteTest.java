@@ -191,6 +191,16 @@ class BatchRouteTest extends ServedApp {
   }
 
   @Test
+  void hundredDerivationsCountAsThreeRequests() {
+    restart(Map.of("RATE_LIMIT_PER_MINUTE", "4"));
+
+    batch(many(100, i -> op("derive", object().put("path", "row/" + i))));
+
+    assertOk(app.get(DATA));
+    assertRefused(app.get(DATA), 429, "rate_limited");
+  }
+
+  @Test
   void costlySignaturesCountByTheirCpuTimeAloneAndInBatches() {
     restart(Map.of("RATE_LIMIT_PER_MINUTE", "32"));
 

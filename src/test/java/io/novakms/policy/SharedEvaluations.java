@@ -48,7 +48,7 @@ public final class SharedEvaluations implements Supplier<List<String>> {
             Instant.ofEpochSecond(block),
             Instant.ofEpochSecond(example.path("clock").asLong(block)));
     return Policy.parse(vector.get("policy"))
-        .checkSignable(signable(example.get("request")), () -> self, time);
+        .checkSignable(signable(example.get("request")), () -> self, time, _ -> {});
   }
 
   /** Returns whether only a newer block can decide the request. */

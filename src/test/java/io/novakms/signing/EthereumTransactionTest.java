@@ -13,7 +13,9 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.math.BigInteger;
 import java.security.SignatureException;
+import java.util.Arrays;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,11 +24,15 @@ import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.crypto.transaction.type.Transaction1559;
 import org.web3j.crypto.transaction.type.Transaction2930;
+import org.web3j.rlp.RlpDecoder;
+import org.web3j.rlp.RlpEncoder;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What becomes of the fields of a transaction, and which are refused. */
 class EthereumTransactionTest {
   private static final String TO = "0x3535353535353535353535353535353535353535";
+  private static final byte[] SHORTEST_SIGNATURE = Hex.decode("%064x%064x1b".formatted(1, 1));
 
   /** The example of EIP-155. */
   @Test
@@ -330,6 +336,30 @@ class EthereumTransactionTest {
     fields.put("data", "0x" + "11".repeat(EthereumTransaction.MAX_BYTES));
 
     assertRefusedAs(Kind.TOO_LARGE, () -> EthereumTransaction.parse(fields));
+  }
+
+  /** The sizes put both the list and the whole on each side of every change of their prefixes. */
+  @Test
+  void listsOfAnyLengthAreEncodedAsWeb3jEncodesThem() {
+    for (int keys : new int[] {0, 1, 2, 6, 7, 8, 1_980, 1_986, 3_000}) {
+      for (int dataBytes = 0; dataBytes < 40; dataBytes += keys < 10 ? 1 : 20) {
+        ObjectNode fields = eip1559().put("data", "0x" + "11".repeat(dataBytes));
+        if (keys > 0) {
+          ArrayNode slots =
+              fields
+                  .putArray("access_list")
+                  .addObject()
+                  .put("address", TO)
+                  .putArray("storage_keys");
+          IntStream.range(0, keys).forEach(i -> slots.add("0x%064x".formatted(i)));
+        }
+        byte[] signed = EthereumTransaction.parse(fields).signed(SHORTEST_SIGNATURE);
+        byte[] list = Arrays.copyOfRange(signed, 1, signed.length);
+
+        assertThat(RlpEncoder.encode(RlpDecoder.decode(list).getValues().getFirst()))
+            .isEqualTo(list);
+      }
+    }
   }
 
   /** Cut at a length, whatever a caller calls a field. */

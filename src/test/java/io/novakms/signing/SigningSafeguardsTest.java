@@ -8,7 +8,6 @@ import io.novakms.model.KmsException.Kind;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -18,22 +17,6 @@ import tools.jackson.databind.JsonNode;
  */
 class SigningSafeguardsTest {
   private static final String AUTHORIZATION = "{'chainId':1,'address':@,'nonce':0,'r':1,'s':2,%s}";
-
-  /** The entries are also malformed, which would be the error if they were read. */
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "access_list | [%s]",
-        "access_list | [{'address':@,'storage_keys':[%s]}]",
-        "authorization_list | [%s]"
-      })
-  void listThatCannotFitIsRefusedUnread(String name, String list) {
-    String members = "'to':@,'" + name + "':" + list;
-
-    assertRefusedAs(Kind.BAD_REQUEST, () -> transaction(members.formatted(copies(6_500, "0"))));
-    assertRefusedAs(Kind.TOO_LARGE, () -> transaction(members.formatted(copies(6_600, "0"))));
-  }
 
   @Test
   void longListThatFitsIsAccepted() {

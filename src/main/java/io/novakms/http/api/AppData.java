@@ -4,6 +4,7 @@ import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.keys.KeyGuard;
@@ -253,8 +254,12 @@ public class AppData {
         : conditional.write(request, write, sealed, heldBytes(request, write.key()));
   }
 
+  /** Returns the size of the record that a claim will find, and adds it to the request's work. */
   private int heldBytes(AuthenticatedRequest<AppCaller> request, String key) {
-    return stored(request).record(app(request), key).map(DataRecord::ciphertextBytes).orElse(0);
+    int bytes =
+        stored(request).record(app(request), key).map(DataRecord::ciphertextBytes).orElse(0);
+    request.work().add(Unit.BYTE, bytes);
+    return bytes;
   }
 
   /** Returns how to stamp {@code attempt} as a plain write; empty if a claim must decide it. */

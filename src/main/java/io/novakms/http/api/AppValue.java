@@ -3,6 +3,7 @@ package io.novakms.http.api;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.ConflictException;
 import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
@@ -18,6 +19,9 @@ import java.util.function.Function;
  * @param version names what was written; see {@link DataRecord#valueVersion}
  */
 record AppValue(byte[] plain, long updatedAtMs, String version) {
+  /** Finding and decrypting an empty value takes as long as this many bytes of another. */
+  private static final int OPENING_BYTES = 256;
+
   /**
    * What {@code record} holds for the app of {@code request}.
    *
@@ -52,6 +56,7 @@ record AppValue(byte[] plain, long updatedAtMs, String version) {
 
   private static byte[] plain(
       AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+    request.work().add(Unit.BYTE, OPENING_BYTES + record.ciphertextBytes());
     return values.open(
         request.secret().keys().dataKey(request.caller().appId()), record.ciphertext());
   }

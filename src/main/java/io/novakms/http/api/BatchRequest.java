@@ -36,6 +36,7 @@ record BatchRequest(List<Entry> entries) {
       return switch (operation) {
         case SIGN -> OperationCost.ofSignature(body);
         case PUBLIC_KEY -> OperationCost.ofPublicKey(body);
+        case DERIVE -> OperationCost.DERIVATION;
         default -> OperationCost.ORDINARY;
       };
     }

@@ -16,6 +16,7 @@ public record DeriveRequest(String path, String context, int length) {
   public static final int MAX_TEXT_BYTES = 4096;
 
   private static final int DEFAULT_LENGTH = 32;
+  private static final int HKDF_BLOCK_BYTES = 32;
 
   /**
    * Checks every component.
@@ -53,6 +54,11 @@ public record DeriveRequest(String path, String context, int length) {
         fields.text("path"),
         fields.text("context", ""),
         (int) fields.numberOrDigits("length", DEFAULT_LENGTH, 1, KeyDerivation.MAX_BYTES));
+  }
+
+  /** Returns about how many bytes HKDF hashes: the path and the context for each block of a key. */
+  long hashedBytes() {
+    return (long) (path.length() + context.length()) * Math.ceilDiv(length, HKDF_BLOCK_BYTES);
   }
 
   private static void requireBounded(String name, String text) {

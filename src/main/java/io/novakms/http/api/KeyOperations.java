@@ -8,6 +8,7 @@ import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningKey;
 import io.novakms.http.api.KeyBudgets.Withheld;
 import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.keys.KeyGuard;
@@ -96,6 +97,7 @@ public class KeyOperations {
     images.accept(request);
     scope.policy().ifPresent(policy -> enforce(policy, request.caller()));
     request.reserveTexts(asked.length());
+    request.work().add(Unit.BYTE, asked.hashedBytes());
     byte[] key = scope.derive(asked);
     guardOfUse.note(use);
     return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
@@ -138,6 +140,7 @@ public class KeyOperations {
       response.set("policy", scope.policy().get().json());
     }
     if (fields.flag("usage")) {
+      request.work().add(Unit.REQUEST, 1);
       ObjectNode usage = response.putObject("budgets");
       scope
           .policy()
@@ -183,14 +186,14 @@ public class KeyOperations {
     scope.checkDefault(guard);
     guard.check(request.secret(), use);
     images.accept(request);
-    Signable signable = asked.signable();
+    Signable signable = asked.signable(request.work());
     SignResponse signed;
     Optional<Spending> spending;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       spending =
           scope
               .policy()
-              .map(policy -> enforce(policy, request.caller(), signable, key))
+              .map(policy -> enforce(policy, request, signable, key))
               .filter(charges -> !charges.isEmpty())
               .map(charges -> Spending.of(key.address().orElseThrow(), signable, charges));
       if (signable instanceof EthereumTransaction transaction) {
@@ -227,11 +230,16 @@ public class KeyOperations {
   }
 
   /** Checks that the caller may sign {@code signable} with {@code key}, and returns the charges. */
-  private List<Charge> enforce(Policy policy, AppCaller caller, Signable signable, SigningKey key) {
-    enforce(policy, caller);
+  private List<Charge> enforce(
+      Policy policy, AuthenticatedRequest<AppCaller> request, Signable signable, SigningKey key) {
+    enforce(policy, request.caller());
     try {
       PolicyTime time = new PolicyTime(chain.newestBlockTime(), clock.instant());
-      return policy.checkSignable(signable, () -> key.address().orElseThrow(), time);
+      return policy.checkSignable(
+          signable,
+          () -> key.address().orElseThrow(),
+          time,
+          comparisons -> request.work().add(Unit.COMPARISON, comparisons));
     } catch (StaleBlockException e) {
       throw new UndecidedException(e.getMessage());
     } catch (PolicyDeniedException e) {

@@ -63,7 +63,8 @@ record KeyScope(
     // A null policy is refused, because ignoring it would select an unrestricted key.
     AppId app = request.caller().appId();
     Optional<Policy> policy =
-        Optional.ofNullable(body.get("policy")).map(json -> policies.parse(app, json));
+        Optional.ofNullable(body.get("policy"))
+            .map(json -> policies.parse(app, json, request.work()));
     boolean isDefault =
         new Fields(body).flag("default_generation") && !body.hasNonNull("generation");
     return new KeyScope(app, policy, secret, generation, isDefault);

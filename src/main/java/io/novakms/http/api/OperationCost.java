@@ -4,17 +4,20 @@ import io.novakms.crypto.SigningAlgorithm;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What operations count against a rate limit, in tenths of a request.
+ * What operations count against a rate limit, in hundredths of a request.
  *
- * <p>A request takes a node about 400 microseconds of CPU time, so a tenth stands for 40. Each
- * weight is the measured time to derive a key and use it, rounded down to that unit. {@code
+ * <p>A request takes a node about 400 microseconds of CPU time, so a hundredth stands for 4. Each
+ * weight is the measured time to derive a key and use it, rounded down. {@code
  * docs/reference/routes.md} has the times.
  */
 final class OperationCost {
-  /** The cost of any operation that uses no signing key. */
-  static final int ORDINARY = 1;
+  /** The cost of a derived key, such as that of an encrypted row. */
+  static final int DERIVATION = 3;
 
-  private static final int TENTHS_PER_REQUEST = 10;
+  /** The cost of any other operation that uses no signing key. */
+  static final int ORDINARY = 10;
+
+  private static final int PER_REQUEST = 100;
 
   private OperationCost() {}
 
@@ -22,10 +25,10 @@ final class OperationCost {
   static int ofSignature(JsonNode body) {
     return switch (algorithm(body)) {
       case SECP256K1, ED25519 -> ORDINARY;
-      case P256 -> 3;
-      case P384 -> 9;
-      case ML_DSA_65 -> 23;
-      case ML_DSA_87 -> 28;
+      case P256 -> 30;
+      case P384 -> 90;
+      case ML_DSA_65 -> 230;
+      case ML_DSA_87 -> 280;
     };
   }
 
@@ -33,15 +36,15 @@ final class OperationCost {
   static int ofPublicKey(JsonNode body) {
     return switch (algorithm(body)) {
       case SECP256K1, ED25519 -> ORDINARY;
-      case P256 -> 2;
-      case ML_DSA_65 -> 5;
-      case P384, ML_DSA_87 -> 7;
+      case P256 -> 20;
+      case ML_DSA_65 -> 50;
+      case P384, ML_DSA_87 -> 70;
     };
   }
 
-  /** Returns how many requests {@code tenths} count as, rounded up. */
-  static int requests(int tenths) {
-    return (tenths + TENTHS_PER_REQUEST - 1) / TENTHS_PER_REQUEST;
+  /** Returns how many requests {@code hundredths} count as, rounded up. */
+  static int requests(int hundredths) {
+    return (hundredths + PER_REQUEST - 1) / PER_REQUEST;
   }
 
   /** An operation with an invalid algorithm fails before it uses a key. */

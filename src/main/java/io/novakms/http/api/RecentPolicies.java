@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.http.guard.Work;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.policy.Policy;
@@ -21,19 +22,21 @@ final class RecentPolicies {
   private record Entry(AppId app, JsonNode json, Policy policy) {}
 
   /**
-   * Returns the same as {@link Policy#parse}.
+   * Returns the same as {@link Policy#parse}, and adds any parsing to {@code work}.
    *
    * @throws KmsException BAD_REQUEST if the policy is malformed or over a limit
    */
-  Policy parse(AppId app, JsonNode json) {
+  Policy parse(AppId app, JsonNode json, Work work) {
     int slot = Math.floorMod(31 * app.hashCode() + json.hashCode(), SLOTS);
     Entry known = slots.get(slot);
     if (known != null && known.app().equals(app) && known.json().equals(json)) {
       return known.policy();
     }
+    int length = json.toString().length();
+    work.add(Work.Unit.POLICY_CHAR, length);
     Policy policy = Policy.parse(json);
     // Repeated entries can make a policy much longer than its normal form.
-    if (json.toString().length() <= Policy.MAX_BYTES) {
+    if (length <= Policy.MAX_BYTES) {
       slots.set(slot, new Entry(app, json.deepCopy(), policy));
     }
     return policy;

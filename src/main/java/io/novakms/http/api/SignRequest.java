@@ -1,9 +1,11 @@
 package io.novakms.http.api;
 
 import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.http.guard.Work;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.signing.Signable;
+import io.novakms.signing.TypedData;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,14 +59,16 @@ record SignRequest(
   }
 
   /**
-   * Reads what is to be signed.
+   * Reads what is to be signed, and adds the hashing of its types to {@code work}.
    *
    * @throws KmsException as {@link Signable#parse}
    */
-  Signable signable() {
-    return message == null
-        ? Signable.parse(algorithm, kind, json)
-        : Signable.message(algorithm, message);
+  Signable signable(Work work) {
+    return switch (kind) {
+      case MESSAGE -> Signable.message(algorithm, message);
+      case TYPED_DATA -> TypedData.parse(json, bytes -> work.add(Work.Unit.BYTE, bytes));
+      default -> Signable.parse(algorithm, kind, json);
+    };
   }
 
   private static KmsException refused(String why) {

@@ -97,6 +97,11 @@ public final class AuthenticatedRequest<C> {
     cost.accept(requests);
   }
 
+  /** Returns the work of this request, which is counted once it has been answered. */
+  public Work work() {
+    return request.work();
+  }
+
   /**
    * Lets this request wait for other members or the disk; see {@link
    * MemoryBudget.Reservation#reserveWait}. The first call must precede every change, because a

@@ -38,7 +38,7 @@ interface CallerRates<C> {
   /** Counts an admitted request as {@code cost} requests in total. */
   default void weighed(InboundRequest request, Wallet wallet, C caller, int cost) {}
 
-  /** Counts the size of a request that has been answered. It refuses only later requests. */
+  /** Counts the size and the work of an answered request. It refuses only later requests. */
   default void answered(InboundRequest request, Wallet wallet) {}
 
   /** The limits of apps. A wallet that is over its own limit takes nothing from its app's. */
@@ -83,7 +83,7 @@ interface CallerRates<C> {
 
     @Override
     public void answered(InboundRequest request, Wallet wallet) {
-      limits.charge(wallet, request.size().requests());
+      limits.charge(wallet, request.size().requests(), request.work().requests());
     }
   }
 }

@@ -16,10 +16,14 @@ record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCall
   /** The name of the audit event of an opening that fails. */
   static final String ACTION = "channel.open";
 
+  /** The encapsulation and the envelope together take about twice as long as a request. */
+  private static final int REQUESTS = 2;
+
   @Override
   public JsonNode answer(AuthenticatedRequest<AppCaller> request) {
     // An opening reaches no key and no value, and each request in the channel has its own event.
     request.audit().onlyFailures();
+    request.work().add(Work.Unit.REQUEST, REQUESTS);
     Channels.Opened opened = open(request);
     return JsonNodeFactory.instance
         .objectNode()

@@ -32,6 +32,7 @@ public final class InboundRequest {
 
   private final HttpServletRequest request;
   private final MessageSize size = new MessageSize();
+  private final Work work = new Work();
 
   /** The server's {@code request}, its body unread. */
   public InboundRequest(HttpServletRequest request) {
@@ -81,6 +82,11 @@ public final class InboundRequest {
   /** Returns the size of this request and its response, as far as it is known. */
   MessageSize size() {
     return size;
+  }
+
+  /** Returns the work that this request has caused so far. */
+  Work work() {
+    return work;
   }
 
   /** The server's request, for what only it knows. */

@@ -238,6 +238,9 @@ public class PersonGuard {
     SealedBody sealed = steps.get(BODY, () -> form.parse(bytes));
 
     ResponseBuilder response = answerSealed(steps, proof, form, sealed, handler);
+    // Operators are spared, because a backup is a long series of large responses.
+    app.ifPresent(
+        _ -> limits.charge(proof.wallet(), request.size().requests(), request.work().requests()));
     request.memory().coverAnswer();
     form.beginSignature().accept(response);
     return steps.withNextNonce(response, proof);
@@ -254,7 +257,9 @@ public class PersonGuard {
     try {
       steps.check(RATE_LIMIT, () -> limits.checkRegistered(request.client(), proof.wallet()));
       JsonNode body = steps.get(ENVELOPE, () -> form.open(sealed, bodyLimit));
+      request.size().addRequest(body);
       JsonNode result = handler.apply(new Opened(steps, proof, sealed, body));
+      request.size().addResponse(result);
       steps.audit().handled();
       return steps.sealSuccess(form, sealed, body, result);
     } catch (RuntimeException e) {

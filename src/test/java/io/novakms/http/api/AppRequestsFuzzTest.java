@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.novakms.auth.Binding;
 import io.novakms.crypto.StrictJson;
+import io.novakms.http.guard.Work;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import java.io.ByteArrayInputStream;
@@ -30,7 +31,7 @@ class AppRequestsFuzzTest {
         List.of(
             body -> assertThat(DeriveRequest.of(body).length()).isBetween(1, 1024),
             body -> DataDeleteRequest.of(new Fields(body)),
-            body -> assertThat(SignRequest.of(body).signable().input()).isNotNull(),
+            body -> assertThat(SignRequest.of(body).signable(new Work()).input()).isNotNull(),
             body ->
                 assertThat(DataWriteRequest.of(new Fields(body), 100).value().length)
                     .isLessThanOrEqualTo(100),

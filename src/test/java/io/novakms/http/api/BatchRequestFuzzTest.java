@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.novakms.crypto.StrictJson;
+import io.novakms.http.guard.Work;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -75,7 +76,7 @@ class BatchRequestFuzzTest {
       case "put" -> DataWriteRequest.of(new Fields(operation), 100);
       case "derive" -> DeriveRequest.of(operation);
       case "public_key" -> PublicKeyRequest.of(new Fields(operation));
-      case "sign" -> assertThat(SignRequest.of(operation).signable().input()).isNotNull();
+      case "sign" -> assertThat(SignRequest.of(operation).signable(new Work()).input()).isNotNull();
       default -> DataDeleteRequest.of(new Fields(operation));
     }
   }

@@ -13,6 +13,7 @@ import io.novakms.testing.GuardedNode;
 import io.novakms.testing.Payments;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
+import io.novakms.testing.WalletCount;
 import io.novakms.wiring.NodeGraph;
 import java.time.Duration;
 import java.util.Map;
@@ -83,6 +84,28 @@ class KeyOperationsTest {
     assertThat(graph.metrics().appLoads().totals().get(GuardedNode.APP).answered())
         .isEqualTo(OperationCost.requests(OperationCost.ofSignature(body)))
         .isGreaterThan(1);
+  }
+
+  @Test
+  void policyCountsByItsLengthOnlyIfItIsParsed() {
+    ObjectNode body = object().put("key", "k");
+    ObjectNode rule = body.putObject("policy").put("policy", 1).putArray("allow").addObject();
+    rule.putObject("message").put("prefix", "p".repeat(8_000));
+    graph.limits().charge(app.wallet(), 0, 100);
+
+    assertOk(guarded.asApp(app, body, keys::publicKey));
+    assertOk(guarded.asApp(app, body, keys::publicKey));
+
+    assertThat(WalletCount.of(graph.limits(), app.wallet())).isEqualTo(102);
+  }
+
+  @Test
+  void usageOfBudgetsCountsAsTheWorkOfARequest() {
+    graph.limits().charge(app.wallet(), 0, 100);
+
+    assertOk(guarded.asApp(app, PAYMENTS.usage(), keys::publicKey));
+
+    assertThat(WalletCount.of(graph.limits(), app.wallet())).isEqualTo(101);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.StrictJson;
+import io.novakms.http.guard.Work;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.policy.Policy;
@@ -17,17 +18,17 @@ class RecentPoliciesTest {
 
   @Test
   void repeatedPolicyIsParsedOnce() {
-    Policy first = policies.parse(APP, policy("a"));
+    Policy first = parse(APP, policy("a"));
 
-    assertThat(policies.parse(APP, policy("a"))).isSameAs(first);
+    assertThat(parse(APP, policy("a"))).isSameAs(first);
   }
 
   @Test
   void noOtherAppGetsAnAppsEntry() {
     for (int other = 50; other < 250; other++) {
-      Policy own = policies.parse(APP, policy("a"));
+      Policy own = parse(APP, policy("a"));
 
-      assertThat(policies.parse(AppId.of(other), policy("a"))).isNotSameAs(own);
+      assertThat(parse(AppId.of(other), policy("a"))).isNotSameAs(own);
     }
   }
 
@@ -36,17 +37,16 @@ class RecentPoliciesTest {
     for (int i = 0; i < 400; i++) {
       ObjectNode json = policy("a" + i % 200);
 
-      assertThat(policies.parse(APP, json).hash()).isEqualTo(Policy.parse(json).hash());
+      assertThat(parse(APP, json).hash()).isEqualTo(Policy.parse(json).hash());
     }
   }
 
   @Test
   void malformedPolicyIsRefusedAfterASimilarOneWasAccepted() {
     ObjectNode json = policy("a");
-    policies.parse(APP, json);
+    parse(APP, json);
 
-    assertThatThrownBy(() -> policies.parse(APP, json.put("policy", 1.0)))
-        .isInstanceOf(KmsException.class);
+    assertThatThrownBy(() -> parse(APP, json.put("policy", 1.0))).isInstanceOf(KmsException.class);
   }
 
   @Test
@@ -56,11 +56,15 @@ class RecentPoliciesTest {
       json.withArrayProperty("allow").add(json.at("/allow/0"));
     }
 
-    assertThat(policies.parse(APP, json)).isNotSameAs(policies.parse(APP, json));
+    assertThat(parse(APP, json)).isNotSameAs(parse(APP, json));
   }
 
   private static ObjectNode policy(String prefix) {
     return StrictJson.object(
         "{\"policy\": 1, \"allow\": [{\"message\": {\"prefix\": \"" + prefix + "\"}}]}");
+  }
+
+  private Policy parse(AppId app, ObjectNode json) {
+    return policies.parse(app, json, new Work());
   }
 }

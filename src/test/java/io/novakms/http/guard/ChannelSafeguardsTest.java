@@ -24,6 +24,7 @@ import io.novakms.testing.NodeEntry;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
+import io.novakms.testing.WalletCount;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Base64;
@@ -71,6 +72,38 @@ class ChannelSafeguardsTest {
 
     assertThat(app.open(app.opening().put("secret", base64(new byte[length]))).status())
         .isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"APP", "PERSON"})
+  void openingCountsAsTheWorkOfTwoRequests(CallerKind kind) {
+    Client client = permitted(kind).openChannel();
+
+    assertThat(WalletCount.of(node.limits, client.keys.wallet())).isEqualTo(2);
+  }
+
+  @Test
+  void processesThatEachOpenAChannelForOneRequestCountAsTwoRequestsEach() {
+    Client app = permitted(CallerKind.APP);
+
+    for (int i = 0; i < 3; i++) {
+      app.openChannel().callInChannel();
+    }
+
+    assertThat(WalletCount.of(node.limits, app.keys.wallet())).isEqualTo(6);
+  }
+
+  @Test
+  void listOfOldSecretsCountsByTheValuesThatItDecrypts() {
+    Client admin = permitted(CallerKind.PERSON).openChannel();
+    ObjectNode large = secret().put("value", base64(new byte[400_000]));
+    assertThat(admin.inChannel(SET_SECRET, large).status()).isEqualTo(200);
+    guarded.time.advance(Duration.ofSeconds(1));
+
+    Answer listed = admin.inChannel("/apps/49/locks/list", object().put("below", 0));
+
+    assertThat(listed.status()).isEqualTo(200);
+    assertThat(WalletCount.of(node.limits, admin.keys.wallet())).isEqualTo(3);
   }
 
   @Test

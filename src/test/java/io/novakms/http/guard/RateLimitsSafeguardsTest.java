@@ -13,6 +13,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.TestCaller;
+import io.novakms.testing.WalletCount;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which rate limits the guard charges for a request. Time stands still unless a test moves it. */
 class RateLimitsSafeguardsTest {
@@ -172,6 +174,18 @@ class RateLimitsSafeguardsTest {
             }));
 
     assertStatus(guarded.asApp(guarded.newInstance()), 429, "instances of this app");
+  }
+
+  @Test
+  void requestAndResponseOfAnAdminCountByTheirSize() {
+    start(false, "");
+    TestCaller admin = guarded.newCaller(CallerKind.PERSON);
+    ObjectNode many = object();
+    IntStream.range(0, 2_000).forEach(many.putArray("numbers")::add);
+
+    assertOk(guarded.asAdmin(admin, many, request -> many));
+
+    assertThat(WalletCount.of(guarded.node.limits, admin.wallet())).isEqualTo(5);
   }
 
   @Test
