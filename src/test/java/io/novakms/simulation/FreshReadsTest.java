@@ -6,6 +6,7 @@ import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.SimulatedDisk;
+import io.novakms.message.ClaimPageRequest;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.HashSet;
@@ -192,7 +193,7 @@ class FreshReadsTest {
   @Test
   void readsGoOnIfOneMemberIsDownAndAnotherHasRestarted() {
     start(JOURNALS);
-    // The refusal leaves a promise, which the restarted member copies.
+    // The refusal leaves a promise, which the restarted member keeps.
     assertThat(cluster.put(a, "replaced", "new", true).status()).isEqualTo(409);
     c.kill();
     b.kill();
@@ -201,20 +202,20 @@ class FreshReadsTest {
 
     assertThat(text(get(a, "key=replaced"))).isEqualTo("old");
     assertThat(text(get(b, "key=replaced"))).isEqualTo("old");
-    assertThat(get(a, "key=replaced&consistent=true").status()).isEqualTo(503);
+    assertThat(text(get(a, "key=replaced&consistent=true"))).isEqualTo("old");
   }
 
   @Test
   void statusShowsARestartedMemberThatHasAllRecordsButNotTheClaims() {
-    start(JOURNALS);
-    c.kill();
+    start(NO_JOURNAL);
+    c.refusedTypes().add(ClaimPageRequest.TYPE);
     b.kill();
     b.start();
     cluster.pass(Duration.ofSeconds(30));
     assertThat(cluster.status(b).at("/node/vouches").asBoolean()).isTrue();
     assertThat(awaitsClaims(b)).isTrue();
 
-    c.start();
+    c.refusedTypes().clear();
     cluster.pass(Duration.ofSeconds(30));
 
     assertThat(awaitsClaims(b)).isFalse();
