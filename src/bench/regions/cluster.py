@@ -26,7 +26,7 @@ SETTINGS = (
     "KMS_ALLOW_PRIVATE_PEERS=true",
     "KMS_WARM_UP_SECONDS=0",
 )
-# A node keeps 256 nonces for a wallet, so 500 callers need several.
+# A node of 2.0.0 keeps 256 nonces for a wallet, so 500 callers need several.
 INSTANCES = ("app", "app-2", "app-3")
 HEAP = "1536m"
 

@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
  */
 public final class NonceStore {
   /** Unused next nonces of one wallet and kind: as many requests as it may have under way. */
-  static final int NEXT_PER_WALLET = 256;
+  static final int NEXT_PER_WALLET = 1024;
 
   /** How many next nonces there may be for each anonymous one. */
   static final int NEXT_PER_ANONYMOUS = 16;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class Permits {
   private final Scheduler scheduler;
+  private final int maxWaiting;
 
   // Both guarded by this.
   private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
@@ -20,7 +21,13 @@ public final class Permits {
 
   /** As many permits as {@code count}; {@code scheduler} does the waiting. */
   public Permits(int count, Scheduler scheduler) {
+    this(count, Integer.MAX_VALUE, scheduler);
+  }
+
+  /** Creates permits for which at most {@code maxWaiting} threads wait. Others get none. */
+  public Permits(int count, int maxWaiting, Scheduler scheduler) {
     this.free = count;
+    this.maxWaiting = maxWaiting;
     this.scheduler = scheduler;
   }
 
@@ -38,7 +45,7 @@ public final class Permits {
         free--;
         return true;
       }
-      if (time.isZero() || time.isNegative()) {
+      if (!time.isPositive() || waiting.size() >= maxWaiting) {
         return false;
       }
       waiting.add(permit);

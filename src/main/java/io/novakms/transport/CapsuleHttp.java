@@ -2,6 +2,7 @@ package io.novakms.transport;
 
 import io.novakms.config.TypedUrl;
 import io.novakms.tee.CapsuleTransport;
+import io.novakms.tee.TeeCaller;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -12,8 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -34,9 +33,7 @@ public final class CapsuleHttp implements CapsuleTransport {
   private final Duration timeout;
   private final Supplier<SSLSocketFactory> tls;
   private final BlockingDeque<CapsuleConnection> idle = new LinkedBlockingDeque<>(IDLE_CONNECTIONS);
-
-  /** Virtual threads are many, and the runtime's API ends for good if it runs out of open files. */
-  private final Semaphore ofVirtualThreads = new Semaphore(IDLE_CONNECTIONS, true);
+  private final CapsuleTurns turns = new CapsuleTurns(IDLE_CONNECTIONS);
 
   // The API has few paths: the head of each is written once.
   private final Map<String, byte[]> heads = new ConcurrentHashMap<>();
@@ -58,19 +55,9 @@ public final class CapsuleHttp implements CapsuleTransport {
 
   private Answer callInTurn(String path, Optional<byte[]> json, long limit) throws IOException {
     long end = System.nanoTime() + timeout.toNanos();
-    try {
-      if (!ofVirtualThreads.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new InterruptedIOException("no connection became free in time");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
-    }
-    try {
-      return sendNow(path, json, limit, end).get();
-    } finally {
-      ofVirtualThreads.release();
-    }
+    Pending call = () -> sendNow(path, json, limit, end).get();
+    Optional<Object> caller = TeeCaller.current();
+    return caller.isPresent() ? turns.inTurnOf(caller.get(), end, call) : turns.inTurn(end, call);
   }
 
   private Pending sendNow(String path, Optional<byte[]> json, long limit, long end) {

@@ -134,6 +134,16 @@ class NonceStoreTest {
   }
 
   @Test
+  void fiveHundredCallersOfOneWalletKeepTheirNextNonces() {
+    List<String> next = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      next.add(store.issueNext(proof(CallerKind.APP, ALICE)));
+    }
+
+    assertThat(next).allMatch(nonce -> use(nonce, CallerKind.APP, ALICE));
+  }
+
+  @Test
   void walletThatHoardsNextNoncesLosesItsOwnOldest() {
     String oldest = store.issueNext(proof(CallerKind.APP, ALICE));
     String other = store.issueNext(proof(CallerKind.APP, BOB));

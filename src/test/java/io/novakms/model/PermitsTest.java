@@ -64,6 +64,19 @@ class PermitsTest {
   }
 
   @Test
+  void threadBeyondTheLongestQueueDoesNotWait() {
+    Permits few = new Permits(0, 1, TestParts.scheduler(threads));
+    Future<Boolean> first = threads.submit(() -> few.tryAcquire(Duration.ofHours(1)));
+    await().atMost(PLENTY).until(() -> few.waiting() == 1);
+
+    Future<Boolean> second = threads.submit(() -> few.tryAcquire(Duration.ofHours(1)));
+
+    assertThat(second).succeedsWithin(PLENTY).isEqualTo(false);
+    few.release();
+    assertThat(first).succeedsWithin(PLENTY).isEqualTo(true);
+  }
+
+  @Test
   void interruptedWaitTakesNoPermit() throws Exception {
     permits.tryAcquire(Duration.ZERO);
     Thread.currentThread().interrupt();

@@ -8,6 +8,7 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.diagnostics.LogOutput;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
 import io.novakms.http.guard.PersonGuard;
@@ -120,6 +121,14 @@ public final class GuardedNode {
   /** Sends a request of an app. */
   public Answer asApp(TestCaller app, JsonNode body, Handler<AppCaller> handler) {
     return send(app.proof(nonce()), app.seal(body), sent -> guard.answerApp(sent, "test", handler));
+  }
+
+  /** Sends an empty request of an app to a route that may wait. */
+  public Answer asAppDeferred(TestCaller app) {
+    return send(
+        app.proof(nonce()),
+        app.seal(object()),
+        sent -> Deferral.defer(sent, copy -> guard.answerApp(copy, "test", _ -> object())));
   }
 
   /** Sends a request of an app to a route that reads no body. */

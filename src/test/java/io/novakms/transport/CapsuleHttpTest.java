@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.tee.CapsuleTransport.Answer;
 import io.novakms.tee.CapsuleTransport.Pending;
+import io.novakms.tee.TeeCaller;
 import io.novakms.testing.RawServer;
 import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -21,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 import java.util.concurrent.locks.LockSupport;
@@ -92,6 +95,55 @@ class CapsuleHttpTest {
 
       assertThat(calls).allSatisfy(one -> assertThat(one).succeedsWithin(PLENTY));
     }
+  }
+
+  @Test
+  void backlogOfOneCallerLeavesConnectionsForOthers() throws IOException {
+    AtomicInteger connections = new AtomicInteger();
+    CompletableFuture<Void> tee = new CompletableFuture<>();
+    try (RawServer server =
+            RawServer.answering(
+                c -> {
+                  connections.incrementAndGet();
+                  tee.join();
+                  RawServer.write(c, OK + "\r\n{}");
+                });
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      CapsuleHttp client = client(server);
+      Queue<Thread> callers = new ConcurrentLinkedQueue<>();
+      Callable<Answer> call =
+          () -> {
+            callers.add(Thread.currentThread());
+            return client.send("/", Optional.empty(), 2).get();
+          };
+      List<Future<Answer>> calls = new ArrayList<>();
+
+      try {
+        for (int i = 0; i < 40; i++) {
+          calls.add(threads.submit(() -> as("busy", call)));
+        }
+        Awaitility.await()
+            .atMost(PLENTY)
+            .until(() -> callers.stream().filter(CapsuleHttpTest::waitsForItsTurn).count() == 24);
+        calls.add(threads.submit(() -> as("other", call)));
+        Awaitility.await().atMost(PLENTY).until(() -> connections.get() == 17);
+      } finally {
+        tee.complete(null);
+      }
+
+      assertThat(calls).allSatisfy(one -> assertThat(one).succeedsWithin(PLENTY));
+    }
+  }
+
+  private static Answer as(String caller, Callable<Answer> call) throws Exception {
+    FutureTask<Answer> task = new FutureTask<>(call);
+    TeeCaller.as(
+        caller,
+        () -> {
+          task.run();
+          return task;
+        });
+    return task.get();
   }
 
   private static boolean waitsForItsTurn(Thread thread) {

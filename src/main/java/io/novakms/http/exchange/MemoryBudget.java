@@ -25,7 +25,7 @@ import java.util.Set;
  * answers until they have left. It is reserved before it is used. A client address, an app and a
  * member have a share each, and a quarter is for {@code /sync} alone, so that none shuts the others
  * out. It bounds how many requests each has under way, too, except for the {@linkplain Deferral
- * deferred} ones of apps, which hold none of the server's threads.
+ * deferred} ones of clients and apps, which hold none of the server's threads.
  *
  * <p>At an address that is everybody's, a client can't be told from a stranger that sends or reads
  * as slowly as it can. So none of them keeps its place for good: when others there need room, those
@@ -121,6 +121,9 @@ public class MemoryBudget {
   /** A caller as a client, and not as the member that it may be. */
   private record Known(Wallet wallet) {}
 
+  /** The refusals of a caller that are being sealed. */
+  private record Refused(Object caller) {}
+
   /** A client address, an app or a member that holds something. Guarded by the budget's lock. */
   private static final class Owner {
     private final Object key;
@@ -211,7 +214,8 @@ public class MemoryBudget {
      *
      * <p>If no request can be ended, this one exceeds the address's share, because it may be an
      * app's. The share is then held by requests that are being handled or closed, so the server's
-     * threads and the limits on look-ups and permission checks bound the excess.
+     * threads and the limits on look-ups, permission checks and {@linkplain #ofRefused refusals}
+     * bound the excess.
      *
      * @param end ends the connection of this request, which closes this
      */
@@ -239,9 +243,12 @@ public class MemoryBudget {
       }
     }
 
-    /** Notes that the route runs on a virtual thread. */
+    /** Notes that the route runs on a virtual thread, so only its memory counts for its client. */
     void leaveServerThread() {
-      isDeferred = true;
+      synchronized (MemoryBudget.this) {
+        isDeferred = true;
+        charged.forEach(this::uncount);
+      }
     }
 
     /**
@@ -260,7 +267,7 @@ public class MemoryBudget {
           leave(charged.remove(0));
         }
         if (isDeferred) {
-          charged.forEach(this::uncount);
+          uncount(owner);
         }
         hasToQueue = isDeferred && owner.bytes > held;
       }
@@ -309,6 +316,22 @@ public class MemoryBudget {
       synchronized (MemoryBudget.this) {
         enter(member, Share.OF_MEMBER, ofOthers);
         leave(charged.remove(0));
+      }
+    }
+
+    /**
+     * Counts a deferred request that was refused before it got into the share of {@code caller}.
+     * Sealing the refusal waits for the TEE, so such requests could otherwise fill their address.
+     *
+     * @throws RateLimitedException if too many refusals of that caller are in progress
+     */
+    public void ofRefused(Object caller) {
+      synchronized (MemoryBudget.this) {
+        boolean isInShare =
+            charged.stream().anyMatch(o -> o.share == Share.OF_APP || o.share == Share.OF_MEMBER);
+        if (isDeferred && !isInShare) {
+          enter(new Refused(caller), Share.OF_CLIENT, ofOthers);
+        }
       }
     }
 
@@ -471,8 +494,7 @@ public class MemoryBudget {
       synchronized (MemoryBudget.this) {
         if (!closed) {
           change(ITSELF + answer - held);
-          // The response of a deferred route first queues for a thread of the server, with many
-          // others.
+          // A deferred response first queues for a thread of the server, with many others.
           charged.stream()
               .filter(owner -> isDeferred || !owner.share.toTheEnd)
               .forEach(this::uncount);

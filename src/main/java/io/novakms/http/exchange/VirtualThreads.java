@@ -17,7 +17,6 @@ import javax.management.ObjectName;
  * server's threads wait, so that a flood queues in the server and takes no memory. Thread-safe.
  */
 final class VirtualThreads {
-  /** With the server's 64 threads, this stays below the requests that one client may have. */
   static final int MAX_STARTING = 32;
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);

@@ -33,6 +33,7 @@ import io.novakms.node.GatePermit;
 import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.Envelopes;
+import io.novakms.tee.TeeCaller;
 import io.novakms.wiring.World;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -62,6 +63,9 @@ import tools.jackson.databind.JsonNode;
 public class PersonGuard {
   /** Anyone can cause a check, which asks other members. */
   private static final int MAX_ADMIN_CHECKS = 32;
+
+  /** These requests still hold the memory of their address, which may be everybody's. */
+  private static final int MAX_QUEUED_CHECKS = 96;
 
   private static final Duration MAX_WAIT_FOR_CHECK = Duration.ofMillis(500);
 
@@ -120,7 +124,7 @@ public class PersonGuard {
       NodeMetrics metrics,
       LiveSettings settings,
       World world) {
-    this.adminChecks = new Permits(MAX_ADMIN_CHECKS, world.scheduler());
+    this.adminChecks = new Permits(MAX_ADMIN_CHECKS, MAX_QUEUED_CHECKS, world.scheduler());
     this.gate = gate;
     this.limits = limits;
     this.parts =
@@ -237,13 +241,19 @@ public class PersonGuard {
     steps.check(BODY, () -> app.ifPresent(request.memory()::ofApp));
     SealedBody sealed = steps.get(BODY, () -> form.parse(bytes));
 
-    ResponseBuilder response = answerSealed(steps, proof, form, sealed, handler);
+    // Not as the app, so that an admin can disable a key while the app has a backlog.
+    ResponseBuilder response =
+        TeeCaller.as(proof.wallet(), () -> answerSealed(steps, proof, form, sealed, handler));
     // Operators are spared, because a backup is a long series of large responses.
     app.ifPresent(
         _ -> limits.charge(proof.wallet(), request.size().requests(), request.work().requests()));
     request.memory().coverAnswer();
+    return TeeCaller.as(proof.wallet(), () -> signed(steps, form, response));
+  }
+
+  private static Response signed(GuardSteps steps, Form form, ResponseBuilder response) {
     form.beginSignature().accept(response);
-    return steps.withNextNonce(response, proof);
+    return steps.withNextNonce(response, form.proof);
   }
 
   /** Runs the steps whose refusals and faults are sealed for the caller. */

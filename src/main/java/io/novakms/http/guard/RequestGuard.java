@@ -28,6 +28,7 @@ import io.novakms.node.GatePermit;
 import io.novakms.peer.Peer;
 import io.novakms.registry.AppCaller;
 import io.novakms.tee.Envelopes;
+import io.novakms.tee.TeeCaller;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -61,7 +62,12 @@ public class RequestGuard {
       Proof proof,
       C caller,
       TeePublicKey key,
-      Optional<AppId> app) {}
+      Optional<AppId> app) {
+    /** Returns the app, whose instances share their limits, or else the member's wallet. */
+    Object owner() {
+      return app.isPresent() ? app.get() : proof.wallet();
+    }
+  }
 
   /** The guard of this node. */
   @Inject
@@ -190,15 +196,19 @@ public class RequestGuard {
       steps.audit().known(known.app());
       Form form =
           steps.get(PROOF, () -> steps.chooseForm(proof, known.app(), Optional.of(known.key())));
-
-      // The signature covers only that of the request, so the TEE makes it meanwhile.
-      Consumer<ResponseBuilder> signature = form.beginSignature();
-      ResponseBuilder response = answerSealed(known, steps, form, handler);
-      policy.rates().answered(request, proof.wallet());
-      request.memory().coverAnswer();
-      signature.accept(response);
-      return steps.withNextNonce(response, proof);
+      return TeeCaller.as(known.owner(), () -> answerSigned(known, steps, form, handler));
     }
+  }
+
+  private <C> Response answerSigned(
+      Known<C> known, GuardSteps steps, Form form, Handler<C> handler) {
+    // The signature covers only that of the request, so the TEE makes it meanwhile.
+    Consumer<ResponseBuilder> signature = form.beginSignature();
+    ResponseBuilder response = answerSealed(known, steps, form, handler);
+    known.policy().rates().answered(steps.request(), known.proof().wallet());
+    steps.request().memory().coverAnswer();
+    signature.accept(response);
+    return steps.withNextNonce(response, known.proof());
   }
 
   /** Runs the steps whose refusals and faults are sealed for the caller. */
@@ -211,6 +221,7 @@ public class RequestGuard {
       steps.check(BODY, () -> policy.share().accept(known.caller(), steps.request().memory()));
       sealed = steps.get(BODY, () -> form.read(known.key(), policy.bodyLimit()));
     } catch (RuntimeException e) {
+      steps.request().memory().ofRefused(known.owner());
       return steps.sealFailure(form, SealedBody.unread(known.key()), e);
     }
 

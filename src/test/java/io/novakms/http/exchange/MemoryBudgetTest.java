@@ -110,6 +110,13 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void deferredRequestsDoNotCountForTheirClientWhileTheyAuthenticate() {
+    IntStream.range(0, 128).forEach(_ -> client(large, 1, false).leaveServerThread());
+
+    assertThatCode(() -> client(large, 1, false)).doesNotThrowAnyException();
+  }
+
+  @Test
   void unsentRefusalsOfDeferredRoutesDoNotCountAsRequestsOfTheirClient() {
     for (int i = 0; i < 128; i++) {
       Reservation refused = client(large, 1, false);
