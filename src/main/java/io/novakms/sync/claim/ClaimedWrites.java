@@ -41,7 +41,8 @@ import java.util.function.Supplier;
  *
  * <p>A decided record is stored here, and pushed like any other. If any member may keep a journal,
  * or more than a majority is to hold it, the answer waits for that as that of a plain write does:
- * some members accept only in memory, and snapshots and debts count only records. A plain write that met a promise always waits.
+ * some members accept only in memory, and snapshots and debts count only records. A plain write
+ * that met a promise always waits.
  */
 public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   private final Claims claims;
