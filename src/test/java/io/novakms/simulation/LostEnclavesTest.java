@@ -83,6 +83,8 @@ class LostEnclavesTest {
     allClose(Reason.SECRET_LOST);
     nodes.recover(machines.get(0), file, custodians, 1, 2);
     nodes.becomes(() -> machines.stream().allMatch(Machine::isOpen));
+    // The members that opened last still have to catch up.
+    nodes.pass(Duration.ofSeconds(2));
 
     for (Machine machine : machines) {
       answered.forEach((key, value) -> assertThat(read(machine, key)).isEqualTo(value));
