@@ -107,10 +107,11 @@ public class AppSecrets {
 
   private JsonNode stored(AuthenticatedRequest<AppCaller> request, JsonNode written) {
     ObjectNode body = (ObjectNode) request.body();
-    ObjectNode response = withName(request, written, Operation.SET);
-    return SecretUnderPolicy.isRequested(body)
-        ? response.put("policy_hash", new SecretUnderPolicy(body).policy().hash().toString())
-        : response;
+    if (SecretUnderPolicy.isRequested(body)) {
+      String hash = new SecretUnderPolicy(body).policy().hash().toString();
+      ((ObjectNode) written).put("policy_hash", hash);
+    }
+    return withName(request, written, Operation.SET);
   }
 
   JsonNode delete(AuthenticatedRequest<AppCaller> request) {
