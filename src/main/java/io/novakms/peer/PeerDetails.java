@@ -57,7 +57,7 @@ public record PeerDetails(
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
-  /** Nothing is known. */
+  /** Nothing is known, so nothing speaks against counting the member. */
   public static final PeerDetails NONE =
       new PeerDetails(
           Optional.empty(),
@@ -75,7 +75,7 @@ public record PeerDetails(
           false,
           false,
           Optional.empty(),
-          Set.of());
+          EnumSet.allOf(Service.class));
 
   /** Takes a copy that can't change. */
   public PeerDetails {
