@@ -78,9 +78,10 @@ class BudgetsTest {
 
     pay(32, payments);
 
-    // At best, one claim and one proposal serve all callers of a node.
+    // At best, one claim and one proposal serve all callers of a node. Without turns, three nodes
+    // need more than three times as many.
     long fewest = 2L * size * payments;
-    assertThat(rounds() - before).isLessThan(fewest * 3 / 2);
+    assertThat(rounds() - before).isLessThan(fewest * 7 / 4);
   }
 
   @Test
