@@ -8,7 +8,6 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.trust.LossRemedies;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,7 +24,7 @@ public final class ClusterFindings {
 
   private final List<Member> members;
   private final int needed;
-  private final Optional<WriteConcern> concern;
+  private final WriteConcern concern;
 
   /** What an observer knows about a member. */
   public enum State {
@@ -135,20 +134,20 @@ public final class ClusterFindings {
     }
   }
 
-  private ClusterFindings(List<Member> members, Optional<WriteConcern> concern) {
+  private ClusterFindings(List<Member> members, WriteConcern concern) {
     this.concern = concern;
     this.members = members;
     this.needed = new Majority(members.size()).size();
   }
 
-  /** Returns the findings about exactly these members, whose write concern is unknown. */
+  /** Returns the findings about exactly these members, under the default write concern. */
   public static List<Finding> of(List<Member> members) {
-    return members.isEmpty() ? List.of() : new ClusterFindings(members, Optional.empty()).all();
+    return members.isEmpty() ? List.of() : of(members, WriteConcern.MAJORITY);
   }
 
   /** Returns the findings of a node with {@code concern}, which is one of {@code members}. */
   static List<Finding> of(List<Member> members, WriteConcern concern) {
-    return new ClusterFindings(members, Optional.of(concern)).all();
+    return new ClusterFindings(members, concern).all();
   }
 
   private List<Finding> all() {
@@ -263,23 +262,18 @@ public final class ClusterFindings {
 
   /** Returns whether plain writes and default reads do without a majority. */
   private boolean isWeak() {
-    return concern.filter(known -> known.compareTo(WriteConcern.MAJORITY) < 0).isPresent();
+    return concern.compareTo(WriteConcern.MAJORITY) < 0;
   }
 
   private String needCatchingUp() {
-    return assuming(
-        (isWeak() ? "Conditional writes" : "Reads, conditional writes")
-            + " and budgets need a majority that has caught up.");
-  }
-
-  private String assuming(String consequence) {
-    return consequence + (concern.isEmpty() ? " That assumes the default write concern." : "");
+    return (isWeak() ? "Conditional writes" : "Reads, conditional writes")
+        + " and budgets need a majority that has caught up.";
   }
 
   private String margin(int spare) {
-    return concern.equals(Optional.of(WriteConcern.ALL)) && spare >= 0
+    return concern == WriteConcern.ALL && spare >= 0
         ? "Writes fail, because the write concern is 'all'."
-        : assuming(marginOfMajority(spare));
+        : marginOfMajority(spare);
   }
 
   private String marginOfMajority(int spare) {

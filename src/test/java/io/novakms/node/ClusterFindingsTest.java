@@ -7,7 +7,6 @@ import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -64,12 +63,6 @@ class ClusterFindingsTest {
     assertThat(ClusterFindings.of(members(states), concern))
         .map(Finding::consequence)
         .containsExactly(consequence);
-  }
-
-  @Test
-  void observerThatDoesNotKnowTheWriteConcernSaysWhichItAssumes() {
-    assertThat(findings("SERVING DOWN DOWN").get(0).consequence())
-        .endsWith("That assumes the default write concern.");
   }
 
   private static List<Finding> findings(String states) {

@@ -127,8 +127,7 @@ class ClusterCheckTest {
         .forEach(i -> node(i).put("service_available", false).put("reason", "starting"));
 
     assertThat(findings().findValuesAsString("code")).containsExactly(code);
-    assertThat(findings().at("/0/consequence").asString())
-        .isIn(consequence, consequence + " That assumes the default write concern.");
+    assertThat(findings().at("/0/consequence").asString()).isEqualTo(consequence);
     assertThat(findings().at("/0/summary").asString())
         .startsWith("https://node-0 is closed (starting)")
         .hasSizeLessThan(250);
