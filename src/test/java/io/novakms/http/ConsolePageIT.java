@@ -371,7 +371,7 @@ class ConsolePageIT {
     close("<b>bold</b>", ScriptedConsole.HOSTILE + "x".repeat(2000));
     visit("Refusing");
 
-    assertThat(browser.text("#causes")).startsWith(ScriptedConsole.HOSTILE).hasSize(400);
+    assertThat(browser.text("#causes")).startsWith(ScriptedConsole.HOSTILE).hasSize(1600);
     assertThat(browser.text("#findings")).contains(ScriptedConsole.HOSTILE);
     assertThat(browser.count("#main img, #main b, #main script")).isZero();
     assertThat(browser.run("return document.title")).asString().doesNotStartWith("hacked");
