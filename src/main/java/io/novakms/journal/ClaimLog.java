@@ -155,16 +155,11 @@ public final class ClaimLog {
       case Orphaned _ -> throw new JournalException(Problem.BUSY, null);
       case Following _ -> {
         ClaimEntry entry = change.get();
-        boolean isStanding = entry.kind() == Kind.STANDING;
         try {
-          CompletableFuture<Void> durable = appender.append(entry, isStanding);
-          standing = isStanding ? Optional.of(entry) : standing;
+          CompletableFuture<Void> durable = appender.append(entry, false);
+          standing = entry.kind() == Kind.STANDING ? Optional.of(entry) : standing;
           yield Optional.of(durable);
         } catch (JournalException e) {
-          if (standing.isPresent() && e.problem() != Problem.TOO_LARGE) {
-            // A restart relies on these entries, so the member does not vote until there is room.
-            throw e;
-          }
           suspendIfFull(e);
           yield append(change);
         }
@@ -172,7 +167,7 @@ public final class ClaimLog {
     };
   }
 
-  /** Lets a member whose claims do not fit into the journal keep them in memory. */
+  /** Reads and refusals must still be decided on a full disk, so the member votes from memory. */
   private void suspendIfFull(JournalException refusal) {
     if (!NO_ROOM.contains(refusal.problem())) {
       throw refusal;

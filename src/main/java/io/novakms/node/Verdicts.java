@@ -45,9 +45,10 @@ public final class Verdicts {
   public static ServiceVerdict of(ServiceRules rules, NodeSnapshot now, List<Finding> findings) {
     Verdicts node = new Verdicts(rules, now, findings);
     Optional<Refusal> all = node.ofEverything();
+    Optional<Refusal> reads = all.or(() -> node.ofMajority(Service.READS, "can confirm a read"));
     return new ServiceVerdict(
         all,
-        all.or(() -> node.ofMajority(Service.READS, "can confirm a read")),
+        reads,
         all.or(() -> node.ofStoring(now.replication().concern())).or(node::ofRoom),
         Map.of(
             Service.CONDITIONAL_WRITES,
@@ -56,7 +57,7 @@ public final class Verdicts {
             all.or(() -> node.ofClaims(Service.PAYMENTS)),
             Service.LOCKS,
             all.or(() -> node.ofClaims(Service.LOCKS))),
-        node.caution());
+        node.caution().or(() -> reads.isEmpty() ? node.cautionAboutDisks() : Optional.empty()));
   }
 
   private Optional<Refusal> ofEverything() {
@@ -152,6 +153,21 @@ public final class Verdicts {
             cause ->
                 "Do not restart nodes: a node can't open again until it reads the chain. "
                     + NodeFindings.sentence(cause));
+  }
+
+  /** If copies differ, a read needs a claim, and a member whose disk has failed does not vote. */
+  private Optional<String> cautionAboutDisks() {
+    long working =
+        now.cluster().peers().stream().filter(peer -> answers(peer, Service.PAYMENTS)).count();
+    long readable =
+        now.cluster().peers().stream().filter(peer -> answers(peer, Service.READS)).count();
+    boolean isShort =
+        working + (now.journal().takesRecords() ? 1 : 0) < majority.needed()
+            && readable + 1 >= majority.needed()
+            && majority.members() > 1;
+    return isShort
+        ? Optional.of("Reads of recently changed keys may fail until more disks work.")
+        : Optional.empty();
   }
 
   private Optional<Refusal> critical(String... codes) {

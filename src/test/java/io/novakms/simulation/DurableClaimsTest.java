@@ -209,18 +209,13 @@ class DurableClaimsTest {
   }
 
   @Test
-  void claimsWorkAfterARestartThatEndsAFullDisk() {
+  void refusalIsDecidedOnAFullDisk() {
     start(SOON_COMPACTED);
-    fillDisk(b);
-    ok(cluster.put(a, "taken", "v", true));
+    ok(cluster.put(a, "taken", "v", false));
     c.kill();
-    b.kill();
-    b.disk().setFull(false);
+    fillDisk(b);
 
-    restart(List.of(b));
-
-    assertThat(cluster.put(b, "taken", "w", true).status()).isEqualTo(409);
-    assertClaimsWork();
+    assertThat(cluster.put(a, "taken", "w", true).status()).isEqualTo(409);
   }
 
   @Test

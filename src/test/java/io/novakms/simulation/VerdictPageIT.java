@@ -88,15 +88,17 @@ class VerdictPageIT {
 
   @Test
   void oneMemberDownAndAnothersDiskFullStopWritesUntilItHasRoom() {
-    startEmpty(Map.of());
+    start(Map.of());
+    cluster.pass(MINUTE);
     third.disk().copiesOnWrite();
     third.disk().setFull(true);
-    DataCalls.ok(cluster.put(node, "kept", "a", false));
+    DataCalls.ok(cluster.put(node, "late", "a", false));
     cluster.pass(Duration.ofSeconds(1));
     second.kill();
     cluster.pass(MINUTE);
 
     expect(node, Shown.NO_WRITES, "full-and-down");
+    DataCalls.ok(cluster.get(node, "late", false));
 
     assertThat(browser.text("#causes")).startsWith("Only 1 of 3 members can store a write");
     assertThat(browser.text("#attention"))
@@ -111,6 +113,22 @@ class VerdictPageIT {
     third.disk().setFull(false);
     cluster.pass(MINUTE);
     expect(node, Shown.SERVING, "room-again");
+  }
+
+  @Test
+  void pageWarnsOfReadsThatNeedTheVoteOfAMemberWhoseJournalHasFailed() {
+    startEmpty(Map.of());
+    third.disk().copiesOnWrite();
+    third.disk().setFull(true);
+    DataCalls.ok(cluster.put(node, "late", "a", false));
+    cluster.pass(Duration.ofSeconds(1));
+    second.kill();
+    cluster.pass(MINUTE);
+
+    show(node, Shown.NO_WRITES, "failed-and-down");
+
+    assertThat(browser.text("#caution")).startsWith("Reads of recently changed keys may fail");
+    assertThat(cluster.get(node, "late", false).status()).isEqualTo(503);
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.journal.ClaimDisk;
-import io.novakms.journal.JournalException;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.message.Ballot;
 import io.novakms.message.RecentWrites;
@@ -272,15 +271,20 @@ class ClaimJournalTest {
   }
 
   @Test
-  void memberWithAFullDiskDoesNotVoteAndKeepsItsEntries() {
+  void memberWithAFullDiskVotesOnceItsEntriesAreVoid() {
     keep();
     disk.refuse(Optional.of(Problem.FULL));
 
-    assertThatThrownBy(this::vote).isInstanceOf(JournalException.class);
+    assertThat(memory.writer.run(this::vote).durable()).isNotDone();
 
-    assertThat(memory.isEmpty()).isTrue();
+    assertThat(memory.of(KEY).accepted()).isEqualTo(proposal);
+    keep();
+    assertThat(disk.durable().standing()).isEmpty();
+    disk.refuse(Optional.empty());
+    keep();
     restart();
     assertThat(hasAllClaims()).isTrue();
+    assertThat(memory.of(KEY).accepted()).isEqualTo(proposal);
   }
 
   @Test
