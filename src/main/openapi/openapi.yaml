@@ -5531,7 +5531,7 @@ components:
           $ref: "#/components/schemas/Verdict.Outcome"
           description: Storing a lock, without its confirmation by every member. Since 3.0.0
         caution:
-          description: What an operator must know before stopping any node
+          description: A risk that the outcomes do not show, such as that of a restart
           type: [string, "null"]
     Verdict.Outcome:
       description: Whether one kind of request is served, and why not.

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param reads why default reads fail; empty if they succeed
  * @param writes why writes fail; empty if they succeed
  * @param claims the same for each service that needs a claim. Release 2.0.0 states none of these
- * @param caution what an operator must know before stopping any node
+ * @param caution a risk that the refusals do not show, such as that of a restart
  */
 public record ServiceVerdict(
     Optional<Refusal> keys,
