@@ -21,6 +21,10 @@ info:
     `ChannelBody` with the same plaintext, and the response has no signature.
 
 
+    The holder of a grant calls the routes under `/kms/` and `/apps/` as an instance calls the
+    former, with its token in the header `x-app-grant` (protocol, section 23).
+
+
     An answer that the node has neither signed nor sealed is a hint at most, be it an error or not.
 
 
@@ -382,6 +386,22 @@ paths:
           application/json:
             schema: {$ref: "#/components/schemas/Envelope"}
             x-sealed-schema: {$ref: "#/components/schemas/LockMinimumRequest"}
+        required: true
+      responses: *locks
+  /apps/{app}/grants/revoke:
+    post:
+      tags: [admins]
+      operationId: grants.revokeAsAdmin
+      summary: Ends all grants of a name
+      description: >-
+        As `/kms/grants/revoke`, for the app's admins, its owner and operators.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters: [{$ref: "#/components/parameters/AppInPath"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/GrantRevokeRequest"}
         required: true
       responses: *locks
   /apps/{app}/public-key:
@@ -1257,6 +1277,84 @@ paths:
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
         "503": {$ref: "#/components/responses/AppUnavailable"}
+  /kms/grants/issue:
+    post:
+      tags: [apps]
+      operationId: grants.issue
+      summary: Lets a key pair act for the app, with some rights and for a time
+      description: >-
+        Nothing is stored. The caller completes the token with its signature (protocol, section 23).
+      security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}, {devIdentity: []}]
+      parameters: [{$ref: "#/components/parameters/AppWallet"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/GrantRequest"}
+        required: true
+      responses:
+        "200":
+          description: What was asked for.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/GrantResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/AppBadKeyRequest"}
+        "403": {$ref: "#/components/responses/AppRefusedOrDenied"}
+        "409": {$ref: "#/components/responses/AppKeyConflict"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/AppUndecided"}
+  /kms/grants/revoke:
+    post:
+      tags: [apps]
+      operationId: grants.revoke
+      summary: Ends all grants of a name
+      description: >-
+        It is stored and confirmed like a lock, but nothing lifts it. Later grants are not affected.
+      security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}, {devIdentity: []}]
+      parameters: [{$ref: "#/components/parameters/AppWallet"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/GrantRevokeRequest"}
+        required: true
+      responses: *locks
+  /kms/message-key:
+    post:
+      tags: [apps]
+      operationId: messageKey
+      summary: Gives the AES key and nonce of one ciphertext of format 2
+      description: >-
+        For holders of grants, who get neither a derived key nor an erasable key's seed.
+      security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}, {devIdentity: []}]
+      parameters: [{$ref: "#/components/parameters/AppWallet"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/MessageKeyRequest"}
+        required: true
+      responses:
+        "200":
+          description: What was asked for.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/MessageKeyResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/AppBadKeyRequest"}
+        "403": {$ref: "#/components/responses/AppRefusedOrDenied"}
+        "409": {$ref: "#/components/responses/AppKeyConflict"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/AppUndecided"}
   /kms/public-key:
     post:
       tags: [apps]
@@ -1816,16 +1914,18 @@ components:
         envelope came before. `forbidden`: the registry does not let this caller do that.
         `channel_expired`: open a new channel; nothing was executed.
         `app_id_reassigned`: another app had this id before, and no operator has consented.
+        `grant_invalid`, `grant_ended`: the caller's grant is not valid. `not_granted`: it lacks a
+        right, which the message in `sealed` names.
       content:
         application/json:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [app_id_reassigned, channel_expired, forbidden, unauthorized]}}}
+              - {properties: {code: {enum: [app_id_reassigned, channel_expired, forbidden, grant_ended, grant_invalid, not_granted, unauthorized]}}}
       headers: *app-error
     AppRefusedOrDenied:
       description: >-
-        `unauthorized`, `forbidden`, `channel_expired` and `app_id_reassigned`: as on the other routes of apps.
+        The codes of the other routes of apps, and these.
         `policy_denied`: the key's
         policy forbids the request; the message names the closest rule and the field that failed.
         Rules are numbered as the request sent them. Only the message in `sealed` adds the value and
@@ -1839,7 +1939,7 @@ components:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [app_id_reassigned, budget_exceeded, channel_expired, forbidden, generation_retired, key_disabled, policy_denied, attestation_required, post_quantum_required, unauthorized]}}}
+              - {properties: {code: {enum: [app_id_reassigned, budget_exceeded, channel_expired, forbidden, generation_retired, grant_ended, grant_invalid, not_granted, key_disabled, policy_denied, attestation_required, post_quantum_required, unauthorized]}}}
       headers: *app-error
     AppTooLarge:
       description: The body, or what it holds or asks for, is over a limit.
@@ -1886,6 +1986,17 @@ components:
       headers:
         <<: *app-error
         Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
+    AppKeyConflict:
+      description: >-
+        `upgrade_pending`: a member could not follow a revocation. `key_missing`, `key_erased` and
+        `conflict`: the erasable key does not exist, was erased, or was overwritten.
+      content:
+        application/json:
+          schema:
+            allOf:
+              - {$ref: "#/components/schemas/SealedErrorBody"}
+              - {properties: {code: {enum: [conflict, key_erased, key_missing, upgrade_pending]}}}
+      headers: *app-error
     PersonError:
       description: >-
         The codes are those of the same request of an app. 403 means that the signature is invalid,
@@ -2051,7 +2162,8 @@ components:
         operations:
           description: >-
             Each entry has `op` and the fields of the single request: `DeriveRequest`,
-            `DataWriteRequest`, `DataDeleteRequest`, `PublicKeyRequest` or `SignRequest`. `get`
+            `DataWriteRequest`, `DataDeleteRequest`, `PublicKeyRequest`, `SignRequest` or
+            `MessageKeyRequest`. `get`
             takes `key`, and `consistent: true` or, for the node's own copy, `local: true`
           type: array
           minItems: 1
@@ -2063,7 +2175,7 @@ components:
               op:
                 description: The kind of operation
                 type: string
-                enum: [derive, get, put, delete, public_key, sign]
+                enum: [derive, get, put, delete, public_key, sign, message_key]
         attestation:
           $ref: "#/components/schemas/CallerAttestation"
           description: The proof of the image that the caller runs
@@ -2093,6 +2205,7 @@ components:
       type: object
       required: [method, route, status, request, at_ms]
       properties:
+        grant: {description: "For a holder, the hex SHA-256 of its token.", type: string}
         method: {description: The HTTP method of the request., type: string}
         route:
           description: Path and query of the request, as the node received them.
@@ -3327,7 +3440,6 @@ components:
     KeyListRequest:
       description: A request for an app's keys.
       type: object
-      required: [bound]
       properties:
         bound:
           description: The request and its signer.
@@ -3350,6 +3462,16 @@ components:
             and uses may be missing. `public_key` stands for signing keys that have not signed.
           type: object
           additionalProperties: {type: integer}
+        grants:
+          description: The names of the grants that were issued or used.
+          type: array
+          items:
+            type: object
+            required: [name, last_used_hour_ms]
+            properties:
+              name: {description: The name., type: string}
+              last_used_hour_ms: {description: Its last use., $ref: "#/components/schemas/LastUse"}
+        revoked: {description: As in `LocksResponse`., $ref: "#/components/schemas/Revocations"}
         more_secrets: {description: Whether the app may have further secrets., type: boolean}
         revision: {description: As in `LocksResponse`., type: integer}
         locks:
@@ -3381,7 +3503,7 @@ components:
           items: {type: string}
         bound:
           description: The request that this answers.
-          $ref: "#/components/schemas/BoundRequest"
+          $ref: "#/components/schemas/BoundAnswer"
     LastUse:
       description: >-
         The start of the hour of the last noted use, in Unix milliseconds. The use itself was up to
@@ -3419,7 +3541,6 @@ components:
     LockListRequest:
       description: A request for an app's locks.
       type: object
-      required: [bound]
       properties:
         below:
           description: Asks for the secrets with a policy that are older than this generation.
@@ -3468,6 +3589,7 @@ components:
         latest_generation:
           description: The latest generation of the master secret.
           $ref: "#/components/schemas/Generation"
+        revoked: {description: Absent if there are none., $ref: "#/components/schemas/Revocations"}
         pending:
           description: After a change, the members that have not confirmed it. It is stored anyway.
           type: array
@@ -3478,7 +3600,7 @@ components:
           items: {type: string}
         bound:
           description: The request that this answers.
-          $ref: "#/components/schemas/BoundRequest"
+          $ref: "#/components/schemas/BoundAnswer"
     LocksRevision:
       description: >-
         Grows with each change of an app's locks. A request lifts only the locks up to the revision
@@ -3488,7 +3610,7 @@ components:
     SecretBatchRequest:
       description: Secrets to store. Each name may occur only once.
       type: object
-      required: [secrets, bound]
+      required: [secrets]
       properties:
         secrets:
           description: Each entry has the fields of `SecretRequest`, except `bound`.
@@ -3503,7 +3625,6 @@ components:
       description: >-
         One page of the list of secrets.
       type: object
-      required: [bound]
       properties:
         after:
           description: The `next` of the previous page.
@@ -3538,13 +3659,13 @@ components:
           type: string
         bound:
           description: The request that this answers.
-          $ref: "#/components/schemas/BoundRequest"
+          $ref: "#/components/schemas/BoundAnswer"
     SecretRequest:
       description: >-
         A secret to store or delete. The other fields of `DataWriteRequest` or `DataDeleteRequest`
         may be added, except `key`.
       type: object
-      required: [name, bound]
+      required: [name]
       properties:
         name:
           description: The name of the secret.
@@ -3572,6 +3693,9 @@ components:
       type: object
       required: [app_id, name, bound]
       properties:
+        version: {description: "After a write, as in `DataWriteResponse`.", type: string}
+        updated_at_ms: {description: "After a write, as in `DataWriteResponse`.", type: integer}
+        replicas: {description: How many members hold the change., type: integer}
         app_id:
           description: The app.
           type: integer
@@ -3583,7 +3707,7 @@ components:
           type: string
         bound:
           description: The request that this answers.
-          $ref: "#/components/schemas/BoundRequest"
+          $ref: "#/components/schemas/BoundAnswer"
     DataWriteRequest:
       description: A value to write.
       type: object
@@ -3905,6 +4029,87 @@ components:
       type: integer
       minimum: 0
       maximum: 63
+    GrantHolder:
+      description: The keys without which a grant is worthless.
+      type: object
+      required: [wallet, tee_pubkey]
+      properties:
+        wallet: {description: Its wallet., type: string}
+        tee_pubkey: {description: Its P-384 key in hex., type: string}
+        app_id: {description: "If any, the app of which it must stay an instance.", type: [integer, string]}
+    GrantRequest:
+      description: The terms of a new grant.
+      type: object
+      required: [name, holder, allow, valid_seconds]
+      properties:
+        name: {description: "The name by which it is revoked, in the form of a secret's.", type: string}
+        holder: {description: Its holder., $ref: "#/components/schemas/GrantHolder"}
+        allow:
+          description: Its rights, such as `read:orders/*`.
+          type: array
+          minItems: 1
+          maxItems: 64
+          items: {type: string}
+        valid_seconds: {description: How long it lasts., type: integer, minimum: 1, maximum: 31622400}
+        bound: {$ref: "#/components/schemas/BoundRequest", description: What the message belongs to.}
+    GrantResponse:
+      description: A grant without its issuer's signature.
+      type: object
+      required:
+        [format, name, app_id, issuer, holder, allow, issued_at, expires_at, cluster_key,
+         unsigned_token, bound]
+      properties:
+        format: {description: The format of a grant's file., const: nova-kms-grant-1}
+        name: {description: As requested., type: string}
+        app_id: {description: The issuer's app., type: integer}
+        issuer: {description: The caller's wallet., type: string}
+        holder: {description: As requested., $ref: "#/components/schemas/GrantHolder"}
+        allow: {description: As requested., type: array, items: {type: string}}
+        issued_at: {description: In Unix seconds., type: integer}
+        expires_at: {description: In Unix seconds., type: integer}
+        cluster_key: {description: The address of the latest cluster key., type: string}
+        unsigned_token: {description: The token up to its signature., type: string}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    GrantRevokeRequest:
+      description: The grants to end.
+      type: object
+      required: [name]
+      properties:
+        name: {description: "Their name, or `*` for all.", type: string}
+        bound: {$ref: "#/components/schemas/BoundRequest", description: What the message belongs to.}
+    Revocations:
+      description: The latest revocation of each name.
+      type: array
+      items: {type: object, required: [grant, by, at_ms]}
+    MessageKeyRequest:
+      description: Selects the key of a ciphertext.
+      type: object
+      properties:
+        salt:
+          description: To decrypt, the ciphertext's salt. Without it, the node chooses a new one.
+          type: string
+          pattern: "^[0-9a-fA-F]{64}$"
+        generation:
+          description: Required with `salt`. Otherwise the node uses its latest, and at least this one.
+          $ref: "#/components/schemas/Generation"
+        nonce: {description: "Is only echoed, and should depend on the plaintext.", type: string, maxLength: 64}
+        erasable_key: {description: The name of an erasable key., type: string}
+        policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
+        bound: {$ref: "#/components/schemas/BoundRequest", description: What the message belongs to.}
+    MessageKeyResponse:
+      description: The key of one ciphertext.
+      type: object
+      required: [app_id, salt, key, generation, latest_generation, bound]
+      properties:
+        app_id: {description: The app., type: integer}
+        salt: {description: In hex., type: string}
+        key: {description: Base64 of the 32 bytes of the AES key and the 12 of the nonce., type: string}
+        nonce: {description: As requested., type: string}
+        erasable_key: {description: As requested., type: string}
+        policy_hash: {description: Present if the request had a policy., type: string}
+        generation: {$ref: "#/components/schemas/Generation", description: The key's generation}
+        latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     HealthResponse:
       description: "`GET /health` of an open gate; a closed one is an error."
       type: object

@@ -1,6 +1,7 @@
 package io.novakms.audit;
 
 import io.novakms.auth.CallerKind;
+import io.novakms.grant.Grant;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  *     of those
  * @param address where it came from, where that is known
  * @param isKnown whether the registry or the server knows it; else it is an unregistered caller
+ * @param grant the grant that it holds, or has just issued
  */
 public record Actor(
     Kind kind,
@@ -24,7 +26,8 @@ public record Actor(
     Optional<AppId> app,
     Optional<String> user,
     Optional<String> address,
-    boolean isKnown) {
+    boolean isKnown,
+    Optional<Grant> grant) {
   /** The kinds of callers. */
   public enum Kind {
     /** An instance of an app. */
@@ -49,45 +52,75 @@ public record Actor(
   /** The node that writes the log. */
   public static Actor self() {
     return new Actor(
-        Kind.NODE, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true);
+        Kind.NODE,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        true,
+        Optional.empty());
   }
 
   /** An operator. */
   public static Actor operator(Optional<String> user, Optional<String> address) {
-    return new Actor(Kind.OPERATOR, Optional.empty(), Optional.empty(), user, address, true);
+    return new Actor(
+        Kind.OPERATOR, Optional.empty(), Optional.empty(), user, address, true, Optional.empty());
   }
 
   /** The member with {@code wallet}, which it has proven to hold. */
   public static Actor peer(Wallet wallet) {
     return new Actor(
-        Kind.PEER, Optional.of(wallet), Optional.empty(), Optional.empty(), Optional.empty(), true);
+        Kind.PEER,
+        Optional.of(wallet),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        true,
+        Optional.empty());
   }
 
   /** The same caller, found to hold the key of the custodian called {@code name}. */
   public Actor named(String name) {
-    return new Actor(kind, wallet, app, Optional.of(name), address, true);
+    return new Actor(kind, wallet, app, Optional.of(name), address, true, grant);
   }
 
   /** A caller of {@code kind} at {@code address}, without a proof yet. */
   public static Actor unproven(Kind kind, String address) {
     return new Actor(
-        kind, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(address), false);
+        kind,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(address),
+        false,
+        Optional.empty());
   }
 
   /** The same caller, with its wallet proven; the wallet may be unregistered. */
   public Actor proven(Wallet proven) {
-    return new Actor(kind, Optional.of(proven), app, user, address, isKnown);
+    return new Actor(kind, Optional.of(proven), app, user, address, isKnown, grant);
   }
 
   /** The same caller, found in the registry; an app's instance belongs to {@code of}. */
   public Actor known(Optional<AppId> of) {
-    return new Actor(kind, wallet, of, user, address, true);
+    return new Actor(kind, wallet, of, user, address, true, grant);
+  }
+
+  /** Returns the same caller as the holder or the issuer of {@code own}. */
+  public Actor with(Grant own) {
+    return new Actor(
+        kind, wallet, Optional.of(own.app()), user, address, isKnown, Optional.of(own));
   }
 
   void writeTo(ObjectNode line) {
     line.put("by", kind.name().toLowerCase(Locale.ROOT));
     wallet.ifPresent(known -> line.put("wallet", known.address()));
     app.ifPresent(known -> line.put("app_id", known.value()));
+    grant.ifPresent(
+        own ->
+            line.put("grant", own.name())
+                .put("issuer", own.issuer().address())
+                .put("holder", own.holder().wallet().address()));
     user.ifPresent(known -> line.put("user", known));
     address.ifPresent(known -> line.put("address", known));
   }

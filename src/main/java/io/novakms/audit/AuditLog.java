@@ -4,6 +4,8 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.JsonMappers;
 import io.novakms.crypto.Sha256;
 import io.novakms.diagnostics.LogOutput;
+import io.novakms.grant.Grant;
+import io.novakms.grant.Right;
 import io.novakms.model.Ticker;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +27,7 @@ import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -44,6 +47,9 @@ public final class AuditLog {
 
   /** The name of the last event of a run that ends in order. */
   public static final String STOP = "node.stop";
+
+  /** The name of the event that lists the rights of a new grant. */
+  public static final String GRANT_ISSUE = "grant.issue";
 
   /** What is shown of a longer name, in characters. */
   static final int MOST_CHARS = 256;
@@ -224,6 +230,9 @@ public final class AuditLog {
     line.put("outcome", event.outcome().name().toLowerCase(Locale.ROOT));
     event.detail().ifPresent(detail -> line.put("detail", detail));
     event.actor().writeTo(line);
+    if (event.action().equals(GRANT_ISSUE) && event.outcome() != AuditEvent.Outcome.REFUSED) {
+      event.actor().grant().ifPresent(grant -> terms(line, grant));
+    }
     event.target().ifPresent(target -> name(line, target));
     event.signature().ifPresent(facts -> facts.writeTo(line));
     event.request().ifPresent(request -> line.put("request", request));
@@ -233,6 +242,18 @@ public final class AuditLog {
       line.put("left_out", missing);
     }
     return line;
+  }
+
+  /** The names in rights are hidden like all other names of an app. */
+  private void terms(ObjectNode line, Grant grant) {
+    ArrayNode rights = line.putArray(plainNames ? "rights" : "rights_sha256");
+    for (Right right : grant.rights().all()) {
+      boolean isShown = plainNames || right.name().isEmpty();
+      String name =
+          isShown ? right.name() : Sha256.hexOf(right.name().getBytes(StandardCharsets.UTF_8));
+      rights.add(new Right(right.kind(), name, right.isPrefix()).text());
+    }
+    line.put("expires_at", grant.expiresAt().getEpochSecond());
   }
 
   /**

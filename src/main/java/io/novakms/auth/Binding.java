@@ -1,10 +1,12 @@
 package io.novakms.auth;
 
 import io.novakms.crypto.Sha256;
+import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -17,8 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
  * @param method the HTTP method, as received
  * @param route path and query, as received
  * @param request hex SHA-256 of the header with the caller's signature
+ * @param grant the grant under which the request is answered, if any
  */
-public record Binding(String method, String route, String request) {
+public record Binding(String method, String route, String request, Optional<GrantToken> grant) {
   /** The member of a sealed body that holds it. */
   public static final String FIELD = "bound";
 
@@ -28,6 +31,16 @@ public record Binding(String method, String route, String request) {
   private static final String REQUEST = "request";
   private static final String STATUS = "status";
   private static final String AT_MS = "at_ms";
+
+  /** Creates the binding of a request without a grant. */
+  public Binding(String method, String route, String request) {
+    this(method, route, request, Optional.empty());
+  }
+
+  /** Returns the same binding for a request under {@code held}. */
+  public Binding under(Optional<GrantToken> held) {
+    return new Binding(method, route, request, held);
+  }
 
   /**
    * The binding of one request.
@@ -47,13 +60,15 @@ public record Binding(String method, String route, String request) {
    * @param atMs when it is answered, in Unix milliseconds
    */
   public ObjectNode ofAnswer(int status, long atMs) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put(METHOD, method)
-        .put(ROUTE, route)
-        .put(STATUS, status)
-        .put(REQUEST, request)
-        .put(AT_MS, atMs);
+    ObjectNode bound =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put(METHOD, method)
+            .put(ROUTE, route)
+            .put(STATUS, status)
+            .put(REQUEST, request)
+            .put(AT_MS, atMs);
+    return grant.map(held -> bound.put("grant", held.id())).orElse(bound);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.novakms.auth;
 
+import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class CallerAuthentication {
   public Proof authenticate(CallerKind kind, UnaryOperator<String> header) {
     if (devIdentity && kind == CallerKind.APP && header.apply(kind.signatureHeader()) == null) {
       String wallet = header.apply(DEV_HEADER);
-      if (wallet != null) {
+      if (wallet != null && header.apply(GrantToken.HEADER) == null) {
         return assumed(wallet);
       }
     }

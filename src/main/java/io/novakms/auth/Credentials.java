@@ -1,5 +1,6 @@
 package io.novakms.auth;
 
+import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,15 +13,25 @@ import java.util.function.UnaryOperator;
  * @param nonce Base64, as the node handed it out
  * @param timestamp Unix seconds, decimal
  * @param wallet who the caller says it is, if it says so
+ * @param grant the grant under which the caller acts, if any
  */
 public record Credentials(
-    String signature, String nonce, String timestamp, Optional<String> wallet) {
+    String signature,
+    String nonce,
+    String timestamp,
+    Optional<String> wallet,
+    Optional<GrantToken> grant) {
   /** Checks that everything is there. */
   public Credentials {
     Objects.requireNonNull(signature);
     Objects.requireNonNull(nonce);
     Objects.requireNonNull(timestamp);
     Objects.requireNonNull(wallet);
+  }
+
+  /** Creates credentials without a grant. */
+  public Credentials(String signature, String nonce, String timestamp, Optional<String> wallet) {
+    this(signature, nonce, timestamp, wallet, Optional.empty());
   }
 
   /**
@@ -34,7 +45,9 @@ public record Credentials(
         required(kind.signatureHeader(), header),
         required(kind.nonceHeader(), header),
         required(kind.timestampHeader(), header),
-        Optional.ofNullable(header.apply(kind.walletHeader())));
+        Optional.ofNullable(header.apply(kind.walletHeader())),
+        Optional.ofNullable(kind == CallerKind.APP ? header.apply(GrantToken.HEADER) : null)
+            .map(GrantToken::of));
   }
 
   private static String required(String name, UnaryOperator<String> header) {

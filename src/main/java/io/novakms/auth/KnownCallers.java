@@ -20,16 +20,23 @@ public final class KnownCallers {
   private volatile Set<Wallet> operators = Set.of();
   private final Cache<Wallet, Boolean> wallets;
 
+  /** An app can make any number of holders, so they displace only each other. */
+  private final Cache<Wallet, Boolean> holders;
+
   /** Creates an empty set; {@code ticker} measures the day. */
   KnownCallers(Ticker ticker) {
-    this.wallets =
-        Caffeine.newBuilder()
-            .maximumSize(MOST)
-            .expireAfterWrite(KNOWN)
-            .ticker(ticker::nanos)
-            // Evicting here, not on a pool of the JVM that belongs to the server.
-            .executor(Runnable::run)
-            .build();
+    this.wallets = cache(ticker);
+    this.holders = cache(ticker);
+  }
+
+  private static Cache<Wallet, Boolean> cache(Ticker ticker) {
+    return Caffeine.newBuilder()
+        .maximumSize(MOST)
+        .expireAfterWrite(KNOWN)
+        .ticker(ticker::nanos)
+        // Evicting here, not on a pool of the JVM that belongs to the server.
+        .executor(Runnable::run)
+        .build();
   }
 
   /** Replaces the operators. */
@@ -42,8 +49,15 @@ public final class KnownCallers {
     wallets.put(wallet, true);
   }
 
+  /** As {@link #add}, for the holder of a valid grant. */
+  public void addHolder(Wallet wallet) {
+    holders.put(wallet, true);
+  }
+
   /** Whether {@code wallet} is one of them. */
   public boolean contains(Wallet wallet) {
-    return wallets.getIfPresent(wallet) != null || operators.contains(wallet);
+    return wallets.getIfPresent(wallet) != null
+        || holders.getIfPresent(wallet) != null
+        || operators.contains(wallet);
   }
 }

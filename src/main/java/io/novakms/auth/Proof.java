@@ -1,5 +1,6 @@
 package io.novakms.auth;
 
+import io.novakms.grant.GrantToken;
 import io.novakms.model.Wallet;
 import java.util.Optional;
 
@@ -51,6 +52,11 @@ public final class Proof {
   /** Returns the signed time, as it was sent. */
   public String timestamp() {
     return credentials.timestamp();
+  }
+
+  /** Returns the grant that the signature covers, with nothing else verified. */
+  public Optional<GrantToken> grant() {
+    return credentials.grant();
   }
 
   /** Returns the route that the signature covers, if the request opens or uses a channel. */

@@ -117,10 +117,11 @@ public final class ProofOfPossession {
     if (!nonces.isUsable(nonce, kind)) {
       throw notProven(null);
     }
-    String text =
+    String usual =
         route.isPresent()
             ? route.get().proofText(credentials.nonce(), self.get(), credentials.timestamp())
             : message(kind, credentials.nonce(), self.get(), credentials.timestamp()) + suffix;
+    String text = credentials.grant().map(grant -> grant.proofText(usual)).orElse(usual);
     Wallet signer = recovered(text, signature);
     if (credentials.wallet().isPresent() && !claims(credentials.wallet(), signer)) {
       throw notProven(null);

@@ -200,9 +200,9 @@ public final class RateLimiter {
     allowanceOf(client.network()).bucket.addTokens(tokens);
   }
 
-  /** Takes {@code tokens} from the bucket of {@code wallet}, which may leave it in debt. */
-  void charge(Wallet wallet, long tokens) {
-    allowanceOf(wallet).bucket.consumeIgnoringRateLimits(tokens);
+  /** Takes {@code tokens} from the bucket of {@code client}, which may leave it in debt. */
+  void charge(Object client, long tokens) {
+    allowanceOf(client).bucket.consumeIgnoringRateLimits(tokens);
   }
 
   /**

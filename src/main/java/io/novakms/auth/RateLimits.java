@@ -20,6 +20,7 @@ public final class RateLimits {
   private final KnownCallers known;
   private final WalletRates wallets;
   private final AppRates apps;
+  private final HolderRates holders;
 
   /** Whether {@link #wallets} replaces {@link #requests} for registered wallets. */
   private volatile boolean limitsPerWallet;
@@ -34,6 +35,7 @@ public final class RateLimits {
     this.known = new KnownCallers(ticker);
     this.wallets = WalletRates.standard(ticker);
     this.apps = new AppRates(ticker);
+    this.holders = new HolderRates(ticker);
   }
 
   /** Returns the limits of a node with this {@code config}, with no request counted yet. */
@@ -59,6 +61,7 @@ public final class RateLimits {
         Stream.concat(settings.operators().stream(), settings.backupOperators().stream()).toList());
     limitsPerWallet = settings.limitsPerWallet();
     apps.setLimits(config.apps());
+    holders.setLimits(config.apps());
   }
 
   /** Returns the limit of the routes of apps: {@code RATE_LIMIT_PER_MINUTE}. */
@@ -89,6 +92,11 @@ public final class RateLimits {
   /** Returns the limits of all instances of an app together. */
   public AppRates apps() {
     return apps;
+  }
+
+  /** Returns the further limits of the holders of grants. */
+  public HolderRates holders() {
+    return holders;
   }
 
   /**
@@ -207,6 +215,6 @@ public final class RateLimits {
 
   /** Returns how many requests of apps were refused, by address, wallet or app. */
   public long refusedRequests() {
-    return requests.refused() + wallets.refused() + apps.refused();
+    return requests.refused() + wallets.refused() + apps.refused() + holders.refused();
   }
 }

@@ -45,6 +45,13 @@ public final class ClientCiphertexts {
     return syntheticSalt(random, new byte[0], plaintext, associatedData);
   }
 
+  /** Returns a salt that nobody can choose, and that also depends on {@code request}. */
+  public byte[] newSalt(byte[] request) {
+    byte[] random = new byte[CiphertextHeader.SALT_BYTES];
+    providers.random().nextBytes(random);
+    return Sha256.of(random, request);
+  }
+
   /**
    * Returns the ciphertext, which begins with {@code header}.
    *
@@ -90,8 +97,7 @@ public final class ClientCiphertexts {
   private Cipher cipher(
       int mode, byte[] key, String erasableKey, CiphertextHeader header, byte[] associatedData)
       throws GeneralSecurityException {
-    String info = header.info() + erasableKey;
-    byte[] material = expand(key, header.salt(), info, Aes256Gcm.KEY_BYTES + Aes256Gcm.NONCE_BYTES);
+    byte[] material = keyAndNonce(key, erasableKey, header);
     try {
       Cipher cipher = providers.aesGcm();
       cipher.init(
@@ -110,7 +116,10 @@ public final class ClientCiphertexts {
     }
   }
 
-  private byte[] expand(byte[] key, byte[] salt, String info, int length) {
-    return hkdf.expand(hkdf.extract(salt, key), info.getBytes(UTF_8), length);
+  /** Returns a message's AES key, followed by its nonce. The arguments are as for encrypting. */
+  public byte[] keyAndNonce(byte[] key, String erasableKey, CiphertextHeader header) {
+    byte[] info = (header.info() + erasableKey).getBytes(UTF_8);
+    int length = Aes256Gcm.KEY_BYTES + Aes256Gcm.NONCE_BYTES;
+    return hkdf.expand(hkdf.extract(header.salt(), key), info, length);
   }
 }

@@ -35,6 +35,7 @@ public final class KeyDerivation {
   private static final String SIGNING_SALT = "nova-kms:signing:";
   private static final String POLICY_SALT = ":policy:";
   private static final String SEPARATOR = ":";
+  private static final String GRANT_SALT = "nova-kms:grant:";
   private static final String SYNC_KEY_PATH = "sync_hmac_key";
   private static final String JOURNAL_KEY_PATH = "journal";
   private static final String DIGEST_KEY_PATH = "repair_digest";
@@ -87,7 +88,7 @@ public final class KeyDerivation {
    */
   public byte[] encrypt(
       AppId app, PolicyHash policy, byte[] plaintext, byte[] associatedData, byte[] request) {
-    ClientCiphertexts ciphertexts = new ClientCiphertexts(providers);
+    ClientCiphertexts ciphertexts = ciphertexts();
     // No instance can derive this key, so none can check a guess of the plaintext against the salt.
     byte[] saltKey = derive(app, policy, DATA_KEY_PATH, SALT_KEY_CONTEXT, KEY_BYTES);
     byte[] salt = ciphertexts.syntheticSalt(saltKey, request, plaintext, associatedData);
@@ -99,6 +100,11 @@ public final class KeyDerivation {
     } finally {
       Arrays.fill(key, (byte) 0);
     }
+  }
+
+  /** Returns the format of the clients' ciphertexts. */
+  public ClientCiphertexts ciphertexts() {
+    return new ClientCiphertexts(providers);
   }
 
   private byte[] expand(SecretKey extract, String path, String context, int length) {
@@ -167,6 +173,19 @@ public final class KeyDerivation {
             ? Optional::empty
             : () -> Optional.of(secret.keys(generation - 1).dataKey(app));
     return from(app, DATA_KEY_PATH, key -> new DataKey(key, previous));
+  }
+
+  /** Returns the key that seals the grants of {@code app}. It also opens earlier generations'. */
+  public DataKey grantKey(AppId app) {
+    Supplier<Optional<DataKey>> previous =
+        () ->
+            Optional.of(generation - 1).filter(g -> g >= 0).map(g -> secret.keys(g).grantKey(app));
+    byte[] key = hkdf.expand(extract(GRANT_SALT + app), utf8("tokens"), KEY_BYTES);
+    try {
+      return new DataKey(key, previous);
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
   }
 
   /** A new signer of requests between nodes; keep it, as it keeps its own key. */

@@ -9,8 +9,10 @@ import io.novakms.http.api.ClusterKeyResource;
 import io.novakms.http.api.CustodyResource;
 import io.novakms.http.api.DataResource;
 import io.novakms.http.api.DeriveResource;
+import io.novakms.http.api.GrantsResource;
 import io.novakms.http.api.HealthResource;
 import io.novakms.http.api.IdentityResource;
+import io.novakms.http.api.MessageKeyResource;
 import io.novakms.http.api.NodesResource;
 import io.novakms.http.api.NonceResource;
 import io.novakms.http.api.PrometheusResource;
@@ -54,6 +56,8 @@ public class NovaKmsApplication extends Application {
         SignResource.class,
         DataResource.class,
         BatchResource.class,
+        MessageKeyResource.class,
+        GrantsResource.class,
         AppsResource.class,
         AdminResource.class,
         SyncResource.class,

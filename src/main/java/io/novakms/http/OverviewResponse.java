@@ -47,6 +47,9 @@ public record OverviewResponse(
           new Endpoint("PUT", "/kms/data", "app", "writes a value"),
           new Endpoint("DELETE", "/kms/data", "app", "deletes a value"),
           new Endpoint("POST", "/kms/batch", "app", "up to 100 operations in one request"),
+          new Endpoint("POST", "/kms/message-key", "app", "the key of one ciphertext"),
+          new Endpoint("POST", "/kms/grants/issue", "app", "lets a key pair act for the app"),
+          new Endpoint("POST", "/kms/grants/revoke", "app", "ends the grants of a name"),
           new Endpoint("POST", "/apps/<app>/channel", "app admin", "opens a post-quantum channel"),
           new Endpoint("POST", "/apps/<app>/secrets/set", "app admin", "stores a secret"),
           new Endpoint("POST", "/apps/<app>/secrets/batch", "app admin", "stores several secrets"),
@@ -61,6 +64,8 @@ public record OverviewResponse(
           new Endpoint(
               "POST", "/apps/<app>/locks/min-generation", "app admin", "retires old generations"),
           new Endpoint("POST", "/apps/<app>/locks/lift", "app admin", "lifts a wallet's locks"),
+          new Endpoint(
+              "POST", "/apps/<app>/grants/revoke", "app admin", "ends the grants of a name"),
           new Endpoint("POST", "/apps/<app>/public-key", "app admin", "a signing key's address"),
           new Endpoint("POST", "/admin/<operation>", "operator", "drain, backup, restore and more"),
           new Endpoint("POST", "/sync", "peer", "replication between nodes"),

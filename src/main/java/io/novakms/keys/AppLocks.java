@@ -21,10 +21,11 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** All locks of one app, in the order in which they were set. Immutable. */
+/** All locks of one app, in the order in which they were set, and its revocations. Immutable. */
 public final class AppLocks {
   /** The locks of an app without a record. */
-  public static final AppLocks NONE = new AppLocks(0, List.of(), LockHistory.NONE);
+  public static final AppLocks NONE =
+      new AppLocks(0, List.of(), Revocations.NONE, LockHistory.NONE);
 
   private static final ObjectMapper JSON = JsonMappers.DEFAULT;
   private static final String LOCKS = "locks";
@@ -36,12 +37,14 @@ public final class AppLocks {
 
   private final long revision;
   private final List<Lock> all;
+  private final Revocations revocations;
   private final LockHistory history;
   private final Map<String, List<Disabled>> byName = new HashMap<>();
   private final int[] nameLengths;
   private final Optional<Minimum> minimum;
 
-  private AppLocks(long revision, List<Lock> all, LockHistory history) {
+  private AppLocks(long revision, List<Lock> all, Revocations revocations, LockHistory history) {
+    this.revocations = revocations;
     this.revision = revision;
     this.history = history;
     this.all = all;
@@ -68,7 +71,12 @@ public final class AppLocks {
     }
     return new AppLocks(
         LenientJson.number(json.path(REVISION)),
-        json.path(LOCKS).valueStream().map(AppLocks::lock).toList(),
+        json.path(LOCKS)
+            .valueStream()
+            .filter(one -> !one.has(Revocations.GRANT))
+            .map(AppLocks::lock)
+            .toList(),
+        Revocations.of(json.path(LOCKS).valueStream().filter(one -> one.has(Revocations.GRANT))),
         LockHistory.of(json));
   }
 
@@ -104,6 +112,21 @@ public final class AppLocks {
     return all;
   }
 
+  /** Returns the revocations of the app's grants, which no lift removes. */
+  Revocations revocations() {
+    return revocations;
+  }
+
+  /** Returns the next revision, with {@code changed} as its revocations. */
+  AppLocks next(Revocations changed) {
+    return new AppLocks(revision + 1, all, changed, history);
+  }
+
+  /** Returns whether {@code other} has the same locks and revocations. */
+  boolean hasContentOf(AppLocks other) {
+    return all.equals(other.all) && revocations.equals(other.revocations);
+  }
+
   /** Returns the highest minimum of any wallet. */
   public Optional<Minimum> minimum() {
     return minimum;
@@ -134,12 +157,13 @@ public final class AppLocks {
     return new AppLocks(
         revision + 1,
         Stream.concat(all.stream().filter(lifted.negate()), added.stream()).toList(),
+        revocations,
         history);
   }
 
   /** Returns these locks as a change of {@code previous} that belongs to {@code branch}. */
   AppLocks inBranch(long branch, AppLocks previous) {
-    return new AppLocks(revision, all, history.continuedIn(branch, previous.revision));
+    return new AppLocks(revision, all, revocations, history.continuedIn(branch, previous.revision));
   }
 
   /** Returns the latest revision of {@code branch} that this record has seen; 0 if none. */
@@ -156,7 +180,7 @@ public final class AppLocks {
     long branch = other.history.branch();
     // Release 2.0.0 continues any branch, so one revision of it can have two contents.
     boolean isTwin =
-        other.revision == revision && branch == history.branch() && !all.equals(other.all);
+        other.revision == revision && branch == history.branch() && !hasContentOf(other);
     if (!isTwin && seenOf(branch) >= other.revision) {
       return Optional.empty();
     }
@@ -169,11 +193,20 @@ public final class AppLocks {
         new AppLocks(
             next,
             Stream.concat(all.stream(), missing).toList(),
+            revocations.including(other.revocations),
             history.including(other.history, other.revision)));
   }
 
   /** Returns an object with the revision and the locks, as they are shown. */
   public ObjectNode toJson() {
+    ObjectNode shown = locksToJson();
+    if (!revocations.byName().isEmpty()) {
+      revocations.addTo(shown.putArray("revoked"));
+    }
+    return shown;
+  }
+
+  private ObjectNode locksToJson() {
     ObjectNode whole = JSON.createObjectNode().put(REVISION, revision);
     ArrayNode locks = whole.putArray(LOCKS);
     for (Lock lock : all) {
@@ -191,6 +224,9 @@ public final class AppLocks {
 
   /** Returns the value of the app's key record. */
   byte[] encode() {
-    return history.addTo(toJson()).toString().getBytes(StandardCharsets.UTF_8);
+    ObjectNode stored = locksToJson();
+    // Among the locks, so that release 2.0.0 refuses the record instead of dropping them.
+    revocations.addTo(stored.withArrayProperty(LOCKS));
+    return history.addTo(stored).toString().getBytes(StandardCharsets.UTF_8);
   }
 }

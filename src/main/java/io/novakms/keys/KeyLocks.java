@@ -202,6 +202,18 @@ public final class KeyLocks {
     return lift(secret, app, manager, liftable(manager, lifting).and(whose));
   }
 
+  /** Ends all grants so far that have {@code name}, which may be {@link Revocations#ALL}. */
+  public Changed revoke(VerifiedSecret secret, AppId app, Manager manager, String name) {
+    members.requireRevocations();
+    Instant now = now();
+    return change(
+        secret,
+        app,
+        // A thief who has filled the record must not keep its grants alive.
+        name.equals(Revocations.ALL) ? new Manager(manager.wallet(), true) : manager,
+        locks -> locks.next(locks.revocations().with(name, manager.wallet(), now)));
+  }
+
   private Changed lift(VerifiedSecret secret, AppId app, Manager manager, Predicate<Lock> lifted) {
     return change(secret, app, manager, locks -> locks.next(lifted, Optional.empty()));
   }
@@ -270,7 +282,7 @@ public final class KeyLocks {
   private Optional<byte[]> next(
       AppId app, AppLocks present, int maxBytes, UnaryOperator<AppLocks> change) {
     AppLocks next = change.apply(present);
-    if (next.all().equals(present.all())) {
+    if (next.hasContentOf(present)) {
       return Optional.empty();
     }
     byte[] value = branches.assign(app, present, next).encode();
@@ -279,7 +291,11 @@ public final class KeyLocks {
       throw new KmsException(
           Kind.STORAGE_FULL,
           ("the app's " + present.all().size() + " locks leave no room for another: lift some, or")
-              + " disable a name that covers many keys. Nothing was changed");
+              + " disable a name that covers many keys"
+              + (present.revocations().byName().isEmpty()
+                  ? ""
+                  : ". 'nova-kms grant revoke --all' frees the room of its revocations")
+              + ". Nothing was changed");
     }
     return Optional.of(value);
   }

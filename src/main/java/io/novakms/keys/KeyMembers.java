@@ -3,6 +3,7 @@ package io.novakms.keys;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.RecordData;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
@@ -27,6 +28,9 @@ import java.util.function.Supplier;
 public final class KeyMembers {
   /** The protocol number from which a node keeps key records and enforces locks. */
   public static final int SINCE_PROTOCOL = 2;
+
+  /** The protocol number from which a node can read revocations, and the use of grants. */
+  private static final int GRANTS_SINCE_PROTOCOL = 3;
 
   private final SyncContext context;
   private final Supplier<PeerSet> members;
@@ -62,6 +66,37 @@ public final class KeyMembers {
   /** Returns the members of {@link #unable}, and those whose release is unknown. */
   Set<Wallet> notStating() {
     return kinds.notStating(members.get(), SINCE_PROTOCOL);
+  }
+
+  /** Refuses to issue a grant before all members have once been able to follow a revocation. */
+  void requireGrants() {
+    PeerSet now = members.get();
+    if (!now.isAlone() && !kinds.haveAllStated(now, GRANTS_SINCE_PROTOCOL)) {
+      throw upgradePending(kinds.notStating(now, GRANTS_SINCE_PROTOCOL));
+    }
+  }
+
+  /** As {@link #requireGrants}, but a silent member must not keep a grant alive. */
+  void requireRevocations() {
+    PeerSet now = members.get();
+    Set<Wallet> older = new TreeSet<>();
+    now.peers().stream()
+        .filter(peer -> kinds.of(peer) == PeerKind.OURS)
+        .filter(peer -> !kinds.hasStated(peer, GRANTS_SINCE_PROTOCOL))
+        .forEach(peer -> older.add(peer.wallet()));
+    if (!older.isEmpty() && !kinds.haveAllStated(now, GRANTS_SINCE_PROTOCOL)) {
+      throw upgradePending(older);
+    }
+  }
+
+  private static KmsException upgradePending(Set<Wallet> others) {
+    return new KmsException(
+        KmsException.Kind.CONFLICT,
+        KeyRecords.UPGRADE_PENDING,
+        "grants work once every member runs release 3.0.0 or later, and some run another or do not"
+            + (" respond" + (others.isEmpty() ? "" : ": " + others))
+            + ". Upgrade, start or remove them. Nothing was changed",
+        null);
   }
 
   /** Returns those of {@code wallets} that may be unable to enforce a lock. */

@@ -9,7 +9,8 @@ public enum BatchOperation {
   PUT,
   DELETE,
   PUBLIC_KEY,
-  SIGN;
+  SIGN,
+  MESSAGE_KEY;
 
   /** Returns the value of {@code op} in a request, which is also the metric's label. */
   public String word() {

@@ -1,5 +1,6 @@
 package io.novakms.registry;
 
+import io.novakms.grant.Grant;
 import io.novakms.model.AppId;
 import io.novakms.model.AppVersion;
 import io.novakms.model.TeePublicKey;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param wallet its identity
  * @param version the version that it runs; empty if that is unknown
  * @param enrollment identifies its app; empty for a caller that was not read from the registry
+ * @param grant present if the caller is no instance, but holds this grant
  */
 public record AppCaller(
     AppId appId,
@@ -25,7 +27,8 @@ public record AppCaller(
     TeePublicKey key,
     Wallet wallet,
     Optional<AppVersion> version,
-    Optional<Enrollment> enrollment) {
+    Optional<Enrollment> enrollment,
+    Optional<Grant> grant) {
   /** Checks that everything is there, and that the app is not the cluster itself. */
   public AppCaller {
     Objects.requireNonNull(instanceId, "instanceId");
@@ -35,6 +38,30 @@ public record AppCaller(
     if (appId.equals(AppId.CLUSTER)) {
       throw new IllegalArgumentException("app id 0 is the cluster's, and no caller speaks for it");
     }
+  }
+
+  /** Creates an instance. */
+  public AppCaller(
+      AppId appId,
+      BigInteger instanceId,
+      TeePublicKey key,
+      Wallet wallet,
+      Optional<AppVersion> version,
+      Optional<Enrollment> enrollment) {
+    this(appId, instanceId, key, wallet, version, enrollment, Optional.empty());
+  }
+
+  /** Returns the holder of a grant that this instance has issued. It inherits no version. */
+  public AppCaller holding(Grant issued) {
+    Grant.Holder holder = issued.holder();
+    return new AppCaller(
+        appId,
+        BigInteger.ZERO,
+        holder.key(),
+        holder.wallet(),
+        Optional.empty(),
+        enrollment,
+        Optional.of(issued));
   }
 
   /** Creates a caller of unknown version, which can use no key whose policy restricts callers. */

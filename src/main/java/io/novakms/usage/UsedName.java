@@ -27,11 +27,15 @@ public record UsedName(
     MESSAGES,
     SECRET,
     /** A signing key whose public half was fetched. It may hold funds without ever signing. */
-    PUBLIC_KEY;
+    PUBLIC_KEY,
+    /** The grants of one name, under which a holder has called. */
+    GRANT,
+    /** The grants of one name, of which one was issued. */
+    ISSUED_GRANT;
 
     /** Returns whether a minimum generation would refuse all requests of this kind. */
     boolean usesGeneration() {
-      return this != SECRET && this != PUBLIC_KEY;
+      return this == SIGNING || this == DERIVED || this == MESSAGES;
     }
 
     /** Returns the name in responses. */
@@ -53,6 +57,11 @@ public record UsedName(
   /** Returns the row of a secret. */
   public static UsedName secret(String name) {
     return new UsedName(Kind.SECRET, name, Optional.empty(), Optional.empty(), 0);
+  }
+
+  /** Returns the row of a grant that was used, or only issued. */
+  public static UsedName grant(String name, boolean isUsed) {
+    return secret(name).as(isUsed ? Kind.GRANT : Kind.ISSUED_GRANT);
   }
 
   /** Returns the same name as one of the {@code other} kind. */

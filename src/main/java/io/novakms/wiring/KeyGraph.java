@@ -1,6 +1,7 @@
 package io.novakms.wiring;
 
 import io.novakms.keys.DisplacedLocks;
+import io.novakms.keys.Grants;
 import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.KeyMembers;
@@ -33,6 +34,7 @@ import java.time.Duration;
 final class KeyGraph {
   @Produces @Singleton final KeyLocks locks;
   @Produces @Singleton final KeyGuard guard;
+  @Produces @Singleton final Grants grants;
   @Produces @Singleton final AppIds appIds;
   final KeyRecords records;
   final KeyMembers members;
@@ -109,6 +111,14 @@ final class KeyGraph {
     this.locks = new KeyLocks(records, members, storage.store.clock());
     this.displaced = new DisplacedLocks(records, locks);
     this.notes = new UseNotes(storage.store.clock(), UseLimits.DEFAULT);
+    this.grants =
+        new Grants(
+            locks,
+            members,
+            node.crypto,
+            registry.facts,
+            storage.store.clock(),
+            (grant, isUsed) -> notes.used(grant.app(), UsedName.grant(grant.name(), isUsed)));
     this.appIds = new AppIds(records, access.audit::write);
     this.upkeep =
         new AppIdUpkeep(

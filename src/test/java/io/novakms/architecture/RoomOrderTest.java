@@ -34,6 +34,7 @@ class RoomOrderTest {
           "signing",
           "policy",
           "proof",
+          "grant",
           "store",
           "disk",
           "journal",

@@ -16,6 +16,7 @@ import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppSecrets;
 import io.novakms.http.api.BackupChunks;
 import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.GrantRequests;
 import io.novakms.http.api.KeyListing;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.api.LockRequests;
@@ -27,6 +28,7 @@ import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.warmup.OwnRequests;
 import io.novakms.http.warmup.ScratchEntries;
+import io.novakms.keys.Grants;
 import io.novakms.keys.KeyGuard;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.metrics.NodeMetrics;
@@ -200,6 +202,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> persons().secrets(data())).to(AppSecrets.class);
                 bindFactory(() -> persons().locks(data())).to(LockRequests.class);
                 bindFactory(() -> persons().listing(data())).to(KeyListing.class);
+                bindFactory(() -> persons().grants()).to(GrantRequests.class);
                 bindFactory(() -> persons().admin()).to(RemoteAdmin.class);
                 bindFactory(() -> persons().chunks()).to(BackupChunks.class);
                 bindFactory(InProcessServer.this::keys).to(KeyOperations.class);
@@ -262,7 +265,12 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
     return new RequestGuard(
         node.heart.gate(),
         new CallerPolicies(
-            node.apps, node.graph.bean(AppIds.class), node.peers, node.limits, node.config),
+            node.apps,
+            node.graph.bean(AppIds.class),
+            node.graph.bean(Grants.class),
+            node.peers,
+            node.limits,
+            node.config),
         node.authentication,
         node.envelopes,
         bindings(),

@@ -6,6 +6,7 @@ import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.ClusterKeyResource;
 import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.GrantsResource;
 import io.novakms.http.api.IdentityResource;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.api.StatusResource;
@@ -17,6 +18,7 @@ import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
+import io.novakms.keys.Grants;
 import io.novakms.keys.KeyGuard;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.model.KmsException;
@@ -46,6 +48,7 @@ public final class NodeEntry {
   private final IdentityResource identity;
   private final SyncResource sync;
   private final AppsResource apps;
+  private final GrantsResource grants;
   private final DirectRoutes routes;
   private final Clock clock;
   private final ClientAddressResolver clients;
@@ -74,11 +77,13 @@ public final class NodeEntry {
     this.apps =
         new AppsResource(
             people.guard(),
+            guard,
             people.admins(),
             people.secrets(data),
             people.locks(data),
             people.listing(data),
             keys);
+    this.grants = new GrantsResource(guard, people.grants(), people.locks(data));
     this.routes =
         new DirectRoutes(
             guard,
@@ -110,7 +115,12 @@ public final class NodeEntry {
   static RequestGuard guard(NodeGraph node, Clock clock) {
     CallerPolicies policies =
         new CallerPolicies(
-            node.apps(), node.bean(AppIds.class), node.peers(), node.limits(), node.config());
+            node.apps(),
+            node.bean(AppIds.class),
+            node.bean(Grants.class),
+            node.peers(),
+            node.limits(),
+            node.config());
     return new RequestGuard(
         node.gate(),
         policies,
@@ -177,6 +187,15 @@ public final class NodeEntry {
     }
     if (path.endsWith("/keys/list")) {
       return apps.listKeys(received, path.split("/")[2]);
+    }
+    if (path.equals("/kms/grants/issue")) {
+      return grants.issue(received);
+    }
+    if (path.equals("/kms/grants/revoke")) {
+      return grants.revoke(received);
+    }
+    if (path.endsWith("/grants/revoke")) {
+      return apps.revoke(received, path.split("/")[2]);
     }
     if (path.contains("/locks/")) {
       return locks(path.split("/")[4], received, path.split("/")[2]);

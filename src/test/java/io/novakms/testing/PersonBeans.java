@@ -7,10 +7,12 @@ import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppSecrets;
 import io.novakms.http.api.BackupChunks;
+import io.novakms.http.api.GrantRequests;
 import io.novakms.http.api.KeyListing;
 import io.novakms.http.api.LockRequests;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.PersonGuard;
+import io.novakms.keys.Grants;
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.usage.UsePoll;
@@ -54,6 +56,11 @@ public record PersonBeans(NodeGraph node) {
   /** Returns the handlers of locks. */
   public LockRequests locks(AppData data) {
     return new LockRequests(node.bean(KeyLocks.class), admins(), data, node.values());
+  }
+
+  /** Returns the handler that issues grants. */
+  public GrantRequests grants() {
+    return new GrantRequests(node.bean(Grants.class));
   }
 
   /** Returns the handler of the list of keys. */

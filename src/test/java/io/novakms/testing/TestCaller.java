@@ -5,6 +5,7 @@ import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.StrictJson;
+import io.novakms.grant.GrantToken;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
@@ -35,6 +36,7 @@ public final class TestCaller {
   private final Wallet node;
   private final TeePublicKey nodeKey;
   private final Clock clock;
+  private volatile Optional<GrantToken> grant = Optional.empty();
 
   /** A caller of {@code kind} that calls {@code node}. */
   public TestCaller(CallerKind kind, TestNode node) {
@@ -73,12 +75,20 @@ public final class TestCaller {
     return Members.member(tee.wallet(), tee.publicKey(), "http://peer.example:8080");
   }
 
+  /** Calls under the grant with {@code token} from now on. */
+  public void hold(String token) {
+    grant = Optional.of(GrantToken.of(token));
+  }
+
   /** The headers that prove who it is; a test may change them. */
   public Map<String, String> proof(String nonce) {
     String timestamp = Long.toString(clock.instant().getEpochSecond());
     String message = ProofOfPossession.message(kind, nonce, node, timestamp);
     Map<String, String> headers = new TreeMap<>();
-    headers.put(kind.signatureHeader(), tee.sign(message));
+    headers.put(
+        kind.signatureHeader(),
+        tee.sign(grant.map(held -> held.proofText(message)).orElse(message)));
+    grant.ifPresent(held -> headers.put(GrantToken.HEADER, held.text()));
     headers.put(kind.nonceHeader(), nonce);
     headers.put(kind.timestampHeader(), timestamp);
     headers.put(kind.walletHeader(), tee.wallet().address());

@@ -2,12 +2,16 @@ package io.novakms.http.api;
 
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.Right;
+import io.novakms.grant.Rights;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.keys.KeyGuard;
+import io.novakms.keys.KeyUse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.ErasableKeys;
@@ -37,6 +41,7 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -134,6 +139,12 @@ public class AppData {
   /** Returns the first step of {@link #read}. */
   DataStep beginRead(AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
     audited(request, key);
+    if (key.equals(KeyUse.PROBE_PATH)) {
+      request.allowEveryGrant();
+    } else {
+      Right needed = Rights.toRead(key);
+      request.require(needed.kind(), needed.name());
+    }
     if (mode == ReadMode.CONSISTENT) {
       request.requireChain("a consistent read");
     }
@@ -147,9 +158,27 @@ public class AppData {
         () -> beginOtherRead(request, key, mode));
   }
 
+  /** Reads a value for the node's own use, and returns the step that responds with {@code next}. */
+  DataStep beginConsistentRead(
+      AuthenticatedRequest<AppCaller> request,
+      String key,
+      Function<Optional<AppValue>, JsonNode> next) {
+    request.requireChain("a consistent read");
+    DataStep byClaim = new DataStep.Alone(() -> next.apply(conditional.read(request, key)));
+    Function<FreshReads.Found, Optional<AppValue>> value =
+        result -> live(request, result).map(record -> AppValue.open(request, record, values));
+    return fresh.isAvailable()
+        ? new DataStep.Fresh(
+            key,
+            ReadMode.CONSISTENT,
+            value.andThen(next).andThen(DataStep.Done::new),
+            () -> byClaim)
+        : byClaim;
+  }
+
   /** An app may replace a key that it is told is absent, so that takes a majority and the chain. */
-  private DataStep confirmed(
-      AuthenticatedRequest<AppCaller> request, String key, FreshReads.Found result) {
+  private static Optional<DataRecord> live(
+      AuthenticatedRequest<AppCaller> request, FreshReads.Found result) {
     if (result.live().isEmpty()) {
       request.requireChain("to say that a key has no value");
       if (!result.isConfirmed()) {
@@ -158,7 +187,12 @@ public class AppData {
                 + " remove the lost members from the registry");
       }
     }
-    DataStep step = found(request, key, result.live());
+    return result.live();
+  }
+
+  private DataStep confirmed(
+      AuthenticatedRequest<AppCaller> request, String key, FreshReads.Found result) {
+    DataStep step = found(request, key, live(request, result));
     if (step instanceof DataStep.Done done && result.isConfirmed()) {
       markFresh(done.response());
     }
@@ -204,7 +238,13 @@ public class AppData {
       AuthenticatedRequest<AppCaller> request, String key, Optional<AppValue> stored) {
     AppValue value =
         stored.or(() -> conditional.address(request, key)).orElseThrow(AppData::noValue);
+    if (key.equals(KeyUse.PROBE_PATH)) {
+      request.refuseHolder("this reserved name");
+    }
     if (key.startsWith(SecretName.KEY_PREFIX)) {
+      if (CiphertextHeader.isSecretWithPolicy(value.plain())) {
+        request.refuseHolder("a secret with a policy");
+      }
       guard.noteSecret(app(request), key.substring(SecretName.KEY_PREFIX.length()));
     }
     return Json.tree(DataReadResponse.of(app(request), key, value));
@@ -224,12 +264,26 @@ public class AppData {
 
   /** As {@link #beginWrite}, but a plaintext conflicts with a secret that has a policy. */
   DataStep beginSecretWrite(AuthenticatedRequest<AppCaller> request) {
-    return beginWrite(request, parseWrite(request).asSecret());
+    String key = new Fields(request.body()).key("key");
+    audited(request, key);
+    request.require(Right.Kind.SET_SECRET, key.substring(SecretName.KEY_PREFIX.length()));
+    DataWriteRequest write = parseWrite(request).asSecret();
+    if (!write.keepsPolicy() || write.ttlMs() != 0) {
+      request.refuseHolder("a secret with a policy or a TTL");
+    }
+    return beginWrite(request, write);
   }
 
   /** Returns the first step of {@link #write}. */
   DataStep beginWrite(AuthenticatedRequest<AppCaller> request) {
+    requireWriteRight(request);
     return beginWrite(request, parseWrite(request));
+  }
+
+  private static void requireWriteRight(AuthenticatedRequest<AppCaller> request) {
+    String key = new Fields(request.body()).key("key");
+    audited(request, key);
+    request.require(Right.Kind.WRITE, key);
   }
 
   private DataWriteRequest parseWrite(AuthenticatedRequest<AppCaller> request) {
@@ -240,7 +294,7 @@ public class AppData {
       boolean erases = ErasableKeys.isErased(write.value());
       request.audit().alsoAs(erases ? "erasable_key.erase" : "erasable_key.create");
     }
-    return write;
+    return request.grant().map(write::ofHolder).orElse(write);
   }
 
   private DataStep beginWrite(AuthenticatedRequest<AppCaller> request, DataWriteRequest write) {
@@ -314,9 +368,9 @@ public class AppData {
 
   /** Returns the first step of {@link #delete}. */
   DataStep beginDelete(AuthenticatedRequest<AppCaller> request) {
-    Fields fields = new Fields(request.body());
-    audited(request, fields.key("key"));
-    DataDeleteRequest deletion = DataDeleteRequest.of(fields);
+    requireWriteRight(request);
+    DataDeleteRequest asked = DataDeleteRequest.of(new Fields(request.body()));
+    DataDeleteRequest deletion = request.grant().map(asked::ofHolder).orElse(asked);
     if (deletion.key().startsWith(ErasableKeys.PREFIX)) {
       request.audit().alsoAs("erasable_key.delete");
     }

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.grant.Right;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.metrics.NodeMetrics;
@@ -119,6 +120,7 @@ public class AppSecrets {
   }
 
   JsonNode list(AuthenticatedRequest<AppCaller> request) {
+    request.require(Right.Kind.INSPECT, "");
     Fields fields = new Fields(request.body());
     int limit = (int) fields.number("limit", MAX_PAGE, 1, 10L * MAX_PAGE);
     int count = Math.min(limit, MAX_PAGE);

@@ -1,6 +1,10 @@
 package io.novakms.http.api;
 
+import io.novakms.grant.GrantToken;
+import io.novakms.grant.NotGrantedException;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.PersonGuard;
+import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -15,11 +19,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 
-/** The routes under {@code /apps}, which an app's admins call with their own wallets. */
+/**
+ * The routes under {@code /apps}, which an app's admins call with their own wallets. The holder of
+ * a grant calls them as it calls those under {@code /kms}.
+ */
 @ApplicationScoped
 @Path("/apps/{app}")
 public class AppsResource {
   private final PersonGuard guard;
+  private final RequestGuard holders;
   private final AppAdmins admins;
   private final AppSecrets secrets;
   private final LockRequests locks;
@@ -28,19 +36,21 @@ public class AppsResource {
 
   /** Only for the container's proxy. */
   public AppsResource() {
-    this(null, null, null, null, null, null);
+    this(null, null, null, null, null, null, null);
   }
 
   /** Creates the resource behind {@code guard}. */
   @Inject
   public AppsResource(
       PersonGuard guard,
+      RequestGuard holders,
       AppAdmins admins,
       AppSecrets secrets,
       LockRequests locks,
       KeyListing listing,
       KeyOperations keys) {
     this.guard = guard;
+    this.holders = holders;
     this.admins = admins;
     this.secrets = secrets;
     this.locks = locks;
@@ -125,6 +135,13 @@ public class AppsResource {
     return answerManager(request, app, "key.unlock", locks::lift);
   }
 
+  /** Ends all grants of a name. */
+  @POST
+  @Path("grants/revoke")
+  public Response revoke(@Context HttpServletRequest request, @PathParam("app") String app) {
+    return answerManager(request, app, "grant.revoke", locks::revokeAsPerson);
+  }
+
   /** Opens a channel for the other routes of this class. Each checks the permission again. */
   @POST
   @Path("channel")
@@ -137,19 +154,35 @@ public class AppsResource {
   private Response answer(
       HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
     AppId app = app(id);
-    return guard.answerAppAdmin(
-        request, action, app, (secret, wallet) -> admins.require(secret, app, wallet), handler);
+    return request.getHeader(GrantToken.HEADER) != null
+        ? answerHolder(request, app, action, handler)
+        : guard.answerAppAdmin(
+            request, action, app, (secret, wallet) -> admins.require(secret, app, wallet), handler);
   }
 
   private Response answerManager(
       HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
     AppId app = app(id);
-    return guard.answerAppAdmin(
-        request,
-        action,
-        app,
-        (secret, wallet) -> admins.requireManager(secret, app, wallet),
-        handler);
+    return request.getHeader(GrantToken.HEADER) != null
+        ? answerHolder(request, app, action, handler)
+        : guard.answerAppAdmin(
+            request,
+            action,
+            app,
+            (secret, wallet) -> admins.requireManager(secret, app, wallet),
+            handler);
+  }
+
+  private Response answerHolder(
+      HttpServletRequest request, AppId app, String action, Handler<AppCaller> handler) {
+    Handler<AppCaller> ofApp =
+        holder -> {
+          if (holder.grant().filter(grant -> grant.app().equals(app)).isEmpty()) {
+            throw NotGrantedException.never("a request for another app than its own");
+          }
+          return handler.answer(holder);
+        };
+    return Deferral.defer(request, copy -> holders.answerApp(copy, action, ofApp));
   }
 
   private static AppId app(String id) {

@@ -47,7 +47,7 @@ final class BatchOperations {
   private record Single(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
     Phase phase() {
       return switch (operation) {
-        case DERIVE, GET, PUT, DELETE -> Phase.VALUES_AND_DERIVED_KEYS;
+        case DERIVE, GET, PUT, DELETE, MESSAGE_KEY -> Phase.VALUES_AND_DERIVED_KEYS;
         case SIGN -> Phase.SIGNATURES;
         case PUBLIC_KEY -> Phase.PUBLIC_KEYS;
       };
@@ -79,6 +79,7 @@ final class BatchOperations {
       int writes,
       Supplier<JsonNode> work) {
     AppId app = request.caller().appId();
+    request.allowEveryGrant();
     // Reserved first, because the result of an executed write must never be dropped.
     request.reserveTexts((long) RESULT_BYTES * operations);
     if (writes > 0) {
@@ -149,6 +150,7 @@ final class BatchOperations {
               ? new DataStep.Alone(() -> keys.publicKey(request))
               : new DataStep.Done(keys.publicKey(request));
       case SIGN -> throw new IllegalArgumentException("signatures have a phase of their own");
+      case MESSAGE_KEY -> new MessageKeys(data, keys).begin(request);
       case PUT -> data.beginWrite(request);
       case DELETE -> data.beginDelete(request);
       case GET -> {
@@ -160,7 +162,7 @@ final class BatchOperations {
 
   private static String auditAction(BatchOperation operation) {
     return switch (operation) {
-      case DERIVE, PUBLIC_KEY, SIGN -> operation.word();
+      case DERIVE, PUBLIC_KEY, SIGN, MESSAGE_KEY -> operation.word();
       case GET -> "data.read";
       case PUT -> "data.write";
       case DELETE -> "data.delete";

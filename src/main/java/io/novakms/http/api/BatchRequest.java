@@ -37,6 +37,8 @@ record BatchRequest(List<Entry> entries) {
         case SIGN -> OperationCost.ofSignature(body);
         case PUBLIC_KEY -> OperationCost.ofPublicKey(body);
         case DERIVE -> OperationCost.DERIVATION;
+        case MESSAGE_KEY ->
+            body.has("erasable_key") ? OperationCost.ORDINARY : OperationCost.DERIVATION;
         default -> OperationCost.ORDINARY;
       };
     }
@@ -64,7 +66,8 @@ record BatchRequest(List<Entry> entries) {
       if (operation == null) {
         throw refused(
             position(entries.size())
-                + " must be an object whose 'op' is derive, get, put, delete, public_key or sign");
+                + " must be an object whose 'op' is derive, get, put, delete, public_key, sign or"
+                + " message_key");
       }
       entries.add(new Entry(operation, entry));
     }

@@ -25,6 +25,7 @@ record CallerImages(AttestedCallers callers) {
   }
 
   private void accept(AuthenticatedRequest<AppCaller> request, Fields proof) {
+    request.refuseHolder("an attestation");
     byte[] document =
         proof.bytes("document", AttestationVerifier.MAX_BYTES, "the size of an attestation");
     String signature = proof.text("signature");

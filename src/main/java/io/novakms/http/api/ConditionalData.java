@@ -2,6 +2,7 @@ package io.novakms.http.api;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.Rights;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
 import io.novakms.http.message.Json;
@@ -94,7 +95,7 @@ final class ConditionalData {
    */
   Optional<AppValue> address(AuthenticatedRequest<AppCaller> request, String key) {
     return RuntimeWallet.privateKeyOf(key)
-        .filter(name -> isWrittenOnce(key))
+        .filter(name -> isWrittenOnce(key) && request.has(Rights.toRead(name)))
         .flatMap(name -> read(request, name))
         .flatMap(
             kept ->
@@ -194,7 +195,9 @@ final class ConditionalData {
               "the secret has a policy, and without it every instance could read the new value:"
                   + " set it with --policy, or delete it first");
     }
-    if (creates && there.filter(record -> holds(request, record, write.value())).isPresent()) {
+    // A caller that may not read the value could otherwise test guesses of it.
+    boolean takesEqual = creates && request.has(Rights.toRead(write.key()));
+    if (takesEqual && there.filter(record -> holds(request, record, write.value())).isPresent()) {
       return DataWriteResponse.of(app(request), there.get(), majority());
     }
     throw there.isPresent() || other.isEmpty()

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.grant.Grant;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -35,5 +36,10 @@ record DataDeleteRequest(String key, WriteConcern writeConcern, Preconditions co
     Preconditions conditions = Preconditions.of(fields);
     return new DataDeleteRequest(
         fields.key("key"), fields.writeConcern("write_concern"), conditions);
+  }
+
+  /** Returns this deletion as that of a holder; see {@link Preconditions#ofHolder}. */
+  DataDeleteRequest ofHolder(Grant grant) {
+    return new DataDeleteRequest(key, writeConcern, conditions.ofHolder(grant.name()));
   }
 }

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import io.novakms.crypto.CiphertextHeader;
+import io.novakms.grant.Grant;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.WriteConcern;
@@ -33,6 +34,12 @@ record DataWriteRequest(
         fields.writeConcern("write_concern"),
         conditions,
         false);
+  }
+
+  /** Returns this write as that of a holder; see {@link Preconditions#ofHolder}. */
+  DataWriteRequest ofHolder(Grant grant) {
+    return new DataWriteRequest(
+        key, value, ttlMs, writeConcern, conditions.ofHolder(grant.name()), keepsPolicy);
   }
 
   /** Returns this write as an admin's, whose plaintext must not replace a secret with a policy. */

@@ -67,6 +67,7 @@ public class DirectRoutes {
     add("POST", "/kms/derive", new DeriveResource(guard, keys)::derive);
     add("POST", "/kms/public-key", new PublicKeyResource(guard, keys)::publicKey);
     add("POST", "/kms/sign", new SignResource(guard, keys)::sign);
+    add("POST", MessageKeyResource.PATH, new MessageKeyResource(guard, values, keys)::messageKey);
     add("GET", DataResource.PATH, data::get);
     readInChannel = new Route(DataResource.PATH, data::readInChannel);
     add("PUT", DataResource.PATH, data::put);

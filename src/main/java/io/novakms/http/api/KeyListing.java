@@ -5,6 +5,7 @@ import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.Right;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.KeyLocks;
@@ -66,6 +67,7 @@ public class KeyListing {
 
   JsonNode list(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
+    request.require(Right.Kind.INSPECT, "");
     request.reserveWait();
     AppLocks appLocks = locks.read(request.secret(), app);
     KeyLists.Keys secrets =
@@ -89,6 +91,7 @@ public class KeyListing {
     Rows rows = new Rows(request, appLocks, use.lastUseOfNames(), response.putArray("keys"));
     rows.addKeys();
     stored.forEach(record -> rows.addSecret(record, values));
+    addGrants(response.putArray("grants"), use.lastUseOfNames());
     ObjectNode cut = response.putObject("cut");
     use.cutKinds().forEach((kind, hour) -> cut.put(kind.word(), hour.toEpochMilli()));
     response.put("more_secrets", secrets.all().size() > MAX_SECRETS || !secrets.isComplete());
@@ -98,6 +101,19 @@ public class KeyListing {
     addCoverage(response, report);
     request.reserveTexts(response.toString().length());
     return response;
+  }
+
+  private static void addGrants(ArrayNode rows, Map<UsedName, Instant> used) {
+    used.keySet().stream()
+        .filter(KeyListing::isGrant)
+        .map(name -> name.as(Kind.GRANT))
+        .distinct()
+        .sorted(ORDER)
+        .forEach(grant -> putLastUse(rows.addObject().put("name", grant.name()), used.get(grant)));
+  }
+
+  private static boolean isGrant(UsedName name) {
+    return name.kind() == Kind.GRANT || name.kind() == Kind.ISSUED_GRANT;
   }
 
   /** Another member may already have served a generation that this node has not seen. */
@@ -129,7 +145,7 @@ public class KeyListing {
       ArrayNode rows) {
     void addKeys() {
       used.keySet().stream()
-          .filter(name -> name.kind() != Kind.SECRET)
+          .filter(name -> name.kind() != Kind.SECRET && !isGrant(name))
           .map(name -> name.kind() == Kind.PUBLIC_KEY ? name.as(Kind.SIGNING) : name)
           .distinct()
           .sorted(ORDER)

@@ -1,6 +1,8 @@
 package io.novakms.http.api;
 
+import io.novakms.grant.Rights;
 import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.Work.Unit;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -30,6 +32,13 @@ final class KeyLists {
 
   /** The limit of a list without pages. */
   private static final int WHOLE = Integer.MAX_VALUE;
+
+  private static final int MIN_SCAN = 1_000;
+  private static final int MAX_SCAN = 1 << 30;
+  private static final int SCAN_GROWTH = 8;
+
+  /** Listing and checking one key takes about as long as this many comparisons of a policy. */
+  private static final int KEY_COMPARISONS = 20;
 
   private final DataStore store;
   private final Repair repair;
@@ -68,7 +77,7 @@ final class KeyLists {
    * @throws KmsException TOO_LARGE if the node's memory can never hold the response
    */
   JsonNode all(AuthenticatedRequest<AppCaller> request, ReadMode mode) {
-    Keys listed = keys(request, "", Optional.empty(), WHOLE, mode);
+    Keys listed = readable(request, "", Optional.empty(), WHOLE, mode);
     List<String> keys = listed.all().stream().sorted().toList();
     long chars = keys.stream().mapToLong(String::length).sum();
     try {
@@ -83,7 +92,7 @@ final class KeyLists {
   /** Returns one page. It has at least one key if any is left, so that paging always ends. */
   JsonNode page(AuthenticatedRequest<AppCaller> request, PageRequest asked, ReadMode mode) {
     // One key more than the limit shows whether another page follows.
-    Keys listed = keys(request, asked.prefix(), asked.after(), asked.limit() + 1, mode);
+    Keys listed = readable(request, asked.prefix(), asked.after(), asked.limit() + 1, mode);
     List<String> found = listed.all();
     int count = 0;
     long bytes = 0;
@@ -99,6 +108,35 @@ final class KeyLists {
     ObjectNode page = response(request, found.subList(0, count));
     listed.describe(page.put("prefix", asked.prefix()));
     return count < found.size() ? page.put("next", found.get(count - 1)) : page;
+  }
+
+  /** As {@link #keys}, but a holder gets at least {@code limit} of those that it may read. */
+  private Keys readable(
+      AuthenticatedRequest<AppCaller> request,
+      String prefix,
+      Optional<String> after,
+      int limit,
+      ReadMode mode) {
+    if (request.grant().isEmpty()) {
+      return keys(request, prefix, after, limit, mode);
+    }
+    Rights rights = request.grant().get().rights();
+    request.allowEveryGrant();
+    List<String> starts =
+        rights.readableStarts().stream()
+            .filter(start -> start.startsWith(prefix) || prefix.startsWith(start))
+            .toList();
+    boolean isNarrower = starts.size() == 1 && starts.getFirst().startsWith(prefix);
+    String start = isNarrower ? starts.getFirst() : prefix;
+    // Few rounds find a holder's keys among many others, because each reads far more.
+    for (long count = limit; ; count = SCAN_GROWTH * Math.max(count, MIN_SCAN)) {
+      Keys listed = keys(request, start, after, (int) Math.min(count, MAX_SCAN), mode);
+      request.work().add(Unit.COMPARISON, (long) KEY_COMPARISONS * listed.all().size());
+      List<String> own = listed.all().stream().filter(rights::list).toList();
+      if (starts.isEmpty() || own.size() >= limit || listed.all().size() < count) {
+        return new Keys(own, listed.isComplete(), listed.isFresh());
+      }
+    }
   }
 
   /**

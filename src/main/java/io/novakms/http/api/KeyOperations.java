@@ -6,6 +6,7 @@ import io.novakms.budget.Ledgers;
 import io.novakms.budget.Spending;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningKey;
+import io.novakms.grant.Right;
 import io.novakms.http.api.KeyBudgets.Withheld;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.Work.Unit;
@@ -37,6 +38,7 @@ import java.math.BigInteger;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -87,8 +89,22 @@ public class KeyOperations {
   public JsonNode derive(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     DeriveRequest asked = DeriveRequest.of(request.body());
+    request.audit().target(Target.path(asked.path()));
+    String name = KeyDerivation.info(asked.path(), asked.context());
+    if (asked.path().equals(KeyUse.PROBE_PATH) && asked.context().isEmpty()) {
+      request.allowEveryGrant();
+    } else {
+      request.require(Right.Kind.DERIVE, name);
+    }
+    return derive(request, asked, key -> DeriveResponse.of(app, asked.path(), key));
+  }
+
+  /** Derives a key that the caller has a right to, and returns the {@code response} for it. */
+  ObjectNode derive(
+      AuthenticatedRequest<AppCaller> request,
+      DeriveRequest asked,
+      Function<byte[], Object> response) {
     Target target = Target.path(asked.path());
-    request.audit().target(target);
     KeyScope scope = KeyScope.ofDerivedKey(request, target, policies);
     KeyUse use = scope.use(asked);
     KeyGuard guardOfUse = use.isProbe() ? KeyGuard.NONE : guard;
@@ -100,7 +116,7 @@ public class KeyOperations {
     request.work().add(Unit.BYTE, asked.hashedBytes());
     byte[] key = scope.derive(asked);
     guardOfUse.note(use);
-    return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
+    return scope.echoedIn(response.apply(key));
   }
 
   /**
@@ -122,6 +138,7 @@ public class KeyOperations {
     PublicKeyRequest asked = PublicKeyRequest.of(fields);
     Target target = Target.key(asked.key());
     request.audit().target(target);
+    request.require(Right.Kind.SIGN, asked.key());
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     KeyUse use = scope.use(asked.algorithm(), asked.key());
     scope.checkDefault(guard);
@@ -179,6 +196,7 @@ public class KeyOperations {
     // Before the rest is checked, so that the event of a refusal names the key.
     Target target = Target.key(new Fields(request.body()).key("key"));
     request.audit().target(target);
+    request.require(Right.Kind.SIGN, target.name());
     SignRequest asked = SignRequest.of(request.body());
     request.audit().action("sign." + asked.kind().word());
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);

@@ -65,13 +65,24 @@ record KeyScope(
     Optional<Policy> policy =
         Optional.ofNullable(body.get("policy"))
             .map(json -> policies.parse(app, json, request.work()));
+    if (policy.flatMap(Policy::callers).isPresent()) {
+      request.refuseHolder("a key whose policy has 'callers'");
+    }
     boolean isDefault =
         new Fields(body).flag("default_generation") && !body.hasNonNull("generation");
     return new KeyScope(app, policy, secret, generation, isDefault);
   }
 
+  /** Returns the known generation in {@code field}; 0 if the request has no such field. */
+  static int generation(AuthenticatedRequest<AppCaller> request, String field) {
+    int generation =
+        (int) new Fields(request.body()).number(field, 0, 0, MasterSecret.MAX_GENERATION);
+    requireKnown(request.secret(), field, generation);
+    return generation;
+  }
+
   /** Refuses a request whose {@code field} names a generation after the latest. */
-  static void requireKnown(VerifiedSecret secret, String field, int generation) {
+  private static void requireKnown(VerifiedSecret secret, String field, int generation) {
     if (generation > secret.generation()) {
       // With its own code, because another node may already have seen a rotation.
       throw new KmsException(

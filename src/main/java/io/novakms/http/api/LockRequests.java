@@ -1,8 +1,8 @@
 package io.novakms.http.api;
 
 import io.novakms.audit.AuditEvent.Target;
-import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.Right;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.keys.AppLocks;
@@ -12,6 +12,7 @@ import io.novakms.keys.KeyLocks.Lifting;
 import io.novakms.keys.KeyRecords;
 import io.novakms.keys.KeyUse;
 import io.novakms.keys.Manager;
+import io.novakms.keys.Revocations;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -54,7 +55,8 @@ public class LockRequests {
   }
 
   JsonNode list(AuthenticatedRequest<AppCaller> request) {
-    int below = generation(request, "below");
+    request.require(Right.Kind.INSPECT, "");
+    int below = KeyScope.generation(request, "below");
     reserve(request);
     ObjectNode response = response(request, locks.read(request.secret(), app(request)));
     if (request.body().has("below")) {
@@ -90,7 +92,7 @@ public class LockRequests {
     if (!request.body().has("generation")) {
       throw new KmsException(Kind.BAD_REQUEST, "'generation' is missing: 0 lifts the minimum");
     }
-    int generation = generation(request, "generation");
+    int generation = KeyScope.generation(request, "generation");
     Lifting lifting = lifting(request);
     request
         .audit()
@@ -118,6 +120,27 @@ public class LockRequests {
     return response(
         request,
         locks.liftAll(request.secret(), app(request), manager(request), by, lifting.revision()));
+  }
+
+  /** Ends all grants of a name, for an instance. */
+  JsonNode revoke(AuthenticatedRequest<AppCaller> request) {
+    return revoke(request, new Manager(request.caller().wallet(), false));
+  }
+
+  private JsonNode revoke(AuthenticatedRequest<AppCaller> request, Manager manager) {
+    Fields fields = new Fields(request.body());
+    String name =
+        fields.text("name").equals(Revocations.ALL) ? Revocations.ALL : GrantRequests.name(fields);
+    request.audit().target(new Target("grant", name, false));
+    reserve(request);
+    return response(request, locks.revoke(request.secret(), app(request), manager, name));
+  }
+
+  /** As {@link #revoke}, for a person, who may be able to use the room that admins can't. */
+  JsonNode revokeAsPerson(AuthenticatedRequest<AppCaller> request) {
+    // A mistyped id must not look like a revoked grant.
+    admins.requireActive(app(request));
+    return revoke(request, manager(request));
   }
 
   /** Comes before every change, so that a refusal for lack of room has changed nothing. */
@@ -174,13 +197,6 @@ public class LockRequests {
     }
     request.audit().target(Target.key(name));
     return name;
-  }
-
-  private static int generation(AuthenticatedRequest<AppCaller> request, String field) {
-    int generation =
-        (int) new Fields(request.body()).number(field, 0, 0, MasterSecret.MAX_GENERATION);
-    KeyScope.requireKnown(request.secret(), field, generation);
-    return generation;
   }
 
   private static Lifting lifting(AuthenticatedRequest<AppCaller> request) {

@@ -1,11 +1,15 @@
 package io.novakms.http.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.novakms.crypto.Sha256;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.sync.claim.Condition;
 import io.novakms.sync.claim.Once;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What has to be there so that a write or deletion takes effect, and which request it is (protocol,
@@ -38,6 +42,19 @@ record Preconditions(
         fields.optionalText(VERSION, MAX_TEXT),
         fields.optionalText("id", MAX_TEXT),
         OnceField.read(fields));
+  }
+
+  /**
+   * Returns these conditions with ids that only the holders of grants named {@code grant} share. By
+   * repeating another caller's id, a holder could otherwise test guesses of that write's value.
+   */
+  Preconditions ofHolder(String grant) {
+    UnaryOperator<String> own = text -> Sha256.hexOf((grant + " " + text).getBytes(UTF_8));
+    return new Preconditions(
+        isAbsent,
+        version,
+        id.map(own),
+        once.map(call -> new Once(own.apply(call.id()), call.sentAtMs(), call.isRetry())));
   }
 
   /** Whether the request asks for more than a plain write. */

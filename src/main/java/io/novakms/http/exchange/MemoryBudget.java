@@ -104,6 +104,12 @@ public class MemoryBudget {
     OF_SHARED_ADDRESS(Integer.MAX_VALUE, true),
     /** Half of the server's threads. */
     OF_APP(32, false),
+
+    /** Half of their app's, so that its instances keep the rest. */
+    OF_HOLDERS(16, false),
+
+    /** Half of what all holders of its app have. */
+    OF_HOLDER(8, false),
     /** A node has eight claims under way at most, and one request of each other kind. */
     OF_MEMBER(16, false);
 
@@ -116,10 +122,22 @@ public class MemoryBudget {
       this.requests = requests;
       this.toTheEnd = toTheEnd;
     }
+
+    /** Returns whether this is a part of an app's share. Any single request fits into it. */
+    boolean isPart() {
+      return this == OF_HOLDERS || this == OF_HOLDER;
+    }
+
+    boolean isWithinApp() {
+      return this == OF_APP || isPart();
+    }
   }
 
   /** A caller as a client, and not as the member that it may be. */
   private record Known(Wallet wallet) {}
+
+  /** One holder of an app's grants, or all of them. */
+  private record Holders(AppId app, Optional<Wallet> only) {}
 
   /** The refusals of a caller that are being sealed. */
   private record Refused(Object caller) {}
@@ -155,8 +173,9 @@ public class MemoryBudget {
       }
     }
 
-    void requireRoom(long more) {
-      if (more > 0 && bytes + more > most) {
+    /** Checks for {@code more} bytes of a request whose {@code own} bytes are already counted. */
+    void requireRoom(long own, long more) {
+      if (more > 0 && bytes + more > most && !(share.isPart() && bytes == own)) {
         throw over("your requests in progress use too much memory together");
       }
     }
@@ -267,7 +286,7 @@ public class MemoryBudget {
           leave(charged.remove(0));
         }
         if (isDeferred) {
-          uncount(owner);
+          charged.stream().filter(one -> one.share.isWithinApp()).forEach(this::uncount);
         }
         hasToQueue = isDeferred && owner.bytes > held;
       }
@@ -276,6 +295,15 @@ public class MemoryBudget {
             "too many of your requests are waiting for this node's CPU, so this one was not executed",
             RETRY_AFTER);
       }
+    }
+
+    /** As {@link #ofApp}, for the holder of a grant, which gets only a part of the app's share. */
+    public void ofHolder(AppId app, Wallet holder) {
+      synchronized (MemoryBudget.this) {
+        enter(new Holders(app, Optional.of(holder)), Share.OF_HOLDER, ofOthers / 8);
+        enter(new Holders(app, Optional.empty()), Share.OF_HOLDERS, ofOthers / 4);
+      }
+      ofApp(app);
     }
 
     /**
@@ -338,11 +366,11 @@ public class MemoryBudget {
     private Owner enter(Object key, Share share, long most) {
       requireOpen();
       Owner owner = owners.containsKey(key) ? owners.get(key) : new Owner(key, share, most);
-      if (owner.requests >= share.requests && !(isDeferred && share == Share.OF_APP)) {
+      if (owner.requests >= share.requests && !(isDeferred && share.isWithinApp())) {
         String why = "too many of your requests are in progress";
-        throw share == Share.OF_APP ? overload(why, RETRY_AFTER) : owner.over(why);
+        throw share.isWithinApp() ? overload(why, RETRY_AFTER) : owner.over(why);
       }
-      owner.requireRoom(held);
+      owner.requireRoom(0, held);
       owners.put(key, owner);
       owner.requests++;
       owner.bytes += held;
@@ -404,11 +432,11 @@ public class MemoryBudget {
     private void reserve(long bytes) {
       requireOpen();
       for (Owner owner : charged) {
-        if (held + bytes > owner.most) {
+        if (held + bytes > owner.most && !owner.share.isPart()) {
           throw new KmsException(
               Kind.TOO_LARGE, "the request or its response is too large for this node's memory");
         }
-        owner.requireRoom(bytes);
+        owner.requireRoom(held, bytes);
       }
       takeFromBudget(bytes);
     }

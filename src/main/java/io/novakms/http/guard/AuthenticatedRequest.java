@@ -1,11 +1,16 @@
 package io.novakms.http.guard;
 
 import io.novakms.auth.Proof;
+import io.novakms.grant.Grant;
+import io.novakms.grant.NotGrantedException;
+import io.novakms.grant.Right;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.node.GatePermit;
+import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import tools.jackson.databind.JsonNode;
@@ -15,6 +20,10 @@ import tools.jackson.databind.JsonNode;
  * the gate was open, the caller has proven its wallet for this one request, the registry knows it,
  * and the caller's own key sealed the body, which was never seen before. It is also the only way to
  * the keys.
+ *
+ * <p>The holder of a grant gets neither the keys nor a response until the handler has {@linkplain
+ * #require checked a right}. A route that knows nothing of grants therefore refuses all holders,
+ * and so does each operation of a batch.
  *
  * @param <C> what the registry knows of the caller
  */
@@ -37,6 +46,7 @@ public final class AuthenticatedRequest<C> {
   private final RequestAudit audit;
   private final IntConsumer cost;
   private final LongConsumer texts;
+  private final AtomicBoolean isAllowed;
 
   AuthenticatedRequest(
       C caller,
@@ -55,11 +65,17 @@ public final class AuthenticatedRequest<C> {
     this.body = body;
     this.audit = audit;
     this.cost = cost;
+    this.isAllowed = new AtomicBoolean();
     this.texts = bytes -> request.memory().add(BYTES_OF_A_TEXTS_BYTE * bytes);
   }
 
   private AuthenticatedRequest(
-      AuthenticatedRequest<C> batch, JsonNode body, RequestAudit audit, LongConsumer texts) {
+      AuthenticatedRequest<C> batch,
+      JsonNode body,
+      RequestAudit audit,
+      LongConsumer texts,
+      AtomicBoolean isAllowed) {
+    this.isAllowed = isAllowed;
     this.caller = batch.caller;
     this.proof = batch.proof;
     this.permit = batch.permit;
@@ -80,12 +96,56 @@ public final class AuthenticatedRequest<C> {
    * @param reserve takes the place of {@link #reserveTexts}
    */
   public AuthenticatedRequest<C> operation(JsonNode fields, String action, LongConsumer reserve) {
-    return new AuthenticatedRequest<>(this, fields, audit.operation(action), reserve);
+    return new AuthenticatedRequest<>(
+        this, fields, audit.operation(action), reserve, new AtomicBoolean());
   }
 
   /** Returns the same request with another body, for a route that delegates to another one. */
   public AuthenticatedRequest<C> withBody(JsonNode fields) {
-    return new AuthenticatedRequest<>(this, fields, audit, texts);
+    return new AuthenticatedRequest<>(this, fields, audit, texts, isAllowed);
+  }
+
+  /** Returns the grant that limits the caller; empty if it holds none. */
+  public Optional<Grant> grant() {
+    return caller instanceof AppCaller app ? app.grant() : Optional.empty();
+  }
+
+  /** Returns whether the caller has the right {@code needed}, as an instance always has. */
+  public boolean has(Right needed) {
+    return grant().map(held -> held.rights().cover(needed)).orElse(true);
+  }
+
+  /**
+   * Lets the request go on if the caller has a right.
+   *
+   * @param name empty for a kind that has no names
+   * @throws NotGrantedException if it is a holder without that right
+   */
+  public void require(Right.Kind kind, String name) {
+    Right needed = new Right(kind, name, false);
+    if (!has(needed)) {
+      throw NotGrantedException.lacking(needed);
+    }
+    isAllowed.set(true);
+  }
+
+  /** Lets a request go on that needs no right, or whose parts are checked one by one. */
+  public void allowEveryGrant() {
+    isAllowed.set(true);
+  }
+
+  /** Refuses {@code what} to a holder, whatever its rights. It must contain no name. */
+  public void refuseHolder(String what) {
+    if (grant().isPresent()) {
+      throw NotGrantedException.never(what);
+    }
+  }
+
+  /** Refuses a holder whose right has not been checked. */
+  void requireAllowed() {
+    if (!isAllowed.get()) {
+      refuseHolder("this request");
+    }
   }
 
   /**
@@ -131,6 +191,7 @@ public final class AuthenticatedRequest<C> {
 
   /** The master secret that the open gate held. */
   public VerifiedSecret secret() {
+    requireAllowed();
     return permit.secret();
   }
 

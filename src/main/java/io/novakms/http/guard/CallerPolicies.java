@@ -4,6 +4,10 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.KnownCallers;
 import io.novakms.auth.RateLimits;
 import io.novakms.config.KmsConfig;
+import io.novakms.grant.Grant;
+import io.novakms.http.exchange.MemoryBudget;
+import io.novakms.http.guard.CallerPolicy.Lookup;
+import io.novakms.keys.Grants;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -34,14 +38,27 @@ public class CallerPolicies {
    *
    * @param apps knows which instances of apps may call
    * @param ids refuses an app that got another app's id
+   * @param grants admits the holders of grants
    * @param peers knows the members of the cluster
    * @param limits how often the client of an app may call, and who is known
    * @param config how long bodies may be
    */
   @Inject
   public CallerPolicies(
-      AppAuthorizer apps, AppIds ids, PeerCache peers, RateLimits limits, KmsConfig config) {
-    this(Gate::enter, (secret, caller) -> admit(ids, secret, caller), apps, peers, limits, config);
+      AppAuthorizer apps,
+      AppIds ids,
+      Grants grants,
+      PeerCache peers,
+      RateLimits limits,
+      KmsConfig config) {
+    this(
+        Gate::enter,
+        (secret, caller) -> admit(ids, secret, caller),
+        Optional.of(grants),
+        apps,
+        peers,
+        limits,
+        config);
   }
 
   /**
@@ -57,6 +74,7 @@ public class CallerPolicies {
     return new CallerPolicies(
         gate -> GatePermit.forWarmUp(throwaway),
         (secret, caller) -> {},
+        Optional.empty(),
         apps,
         peers,
         limits,
@@ -66,6 +84,7 @@ public class CallerPolicies {
   private CallerPolicies(
       Function<Gate, GatePermit> enterAsApp,
       BiConsumer<VerifiedSecret, AppCaller> admit,
+      Optional<Grants> grants,
       AppAuthorizer apps,
       PeerCache peers,
       RateLimits limits,
@@ -75,28 +94,28 @@ public class CallerPolicies {
         hasGrace
             ? new GraceAuthorization(apps, config)::authorize
             : (permit, wallet) -> apps.authorize(wallet);
+    BiFunction<GatePermit, Wallet, AppCaller> instance =
+        (permit, wallet) -> {
+          AppCaller caller = registered.apply(permit, wallet);
+          admit.accept(permit.secret(), caller);
+          return caller;
+        };
     this.apps =
         new CallerPolicy<>(
             CallerKind.APP,
             enterAsApp,
             new CallerRates.OfApps(limits),
-            noting(
-                (permit, wallet) -> {
-                  AppCaller caller = registered.apply(permit, wallet);
-                  admit.accept(permit.secret(), caller);
-                  return caller;
-                },
-                limits.known()),
+            noting(instanceOrHolder(instance, grants), limits.known()),
             AppCaller::key,
             BodyLimit.ofApps(config),
-            (caller, memory) -> memory.ofApp(caller.appId()),
+            CallerPolicies::enterShare,
             caller -> Optional.of(caller.appId()));
     this.peers =
         new CallerPolicy<>(
             CallerKind.PEER,
             hasGrace ? Gate::enterAsLastKnownPeer : Gate::enterAsPeer,
             CallerRates.unlimited(),
-            noting((permit, wallet) -> member(peers, permit, wallet), limits.known()),
+            noting((permit, proof, _) -> member(peers, permit, proof.wallet()), limits.known()),
             Peer::publicKey,
             BodyLimit.ofPeers(config),
             (peer, memory) -> memory.ofMember(peer.wallet()),
@@ -118,13 +137,38 @@ public class CallerPolicies {
   }
 
   /** {@code registered}, whose callers are known afterwards. */
-  private static <C> BiFunction<GatePermit, Wallet, C> noting(
-      BiFunction<GatePermit, Wallet, C> registered, KnownCallers known) {
-    return (permit, wallet) -> {
-      C caller = registered.apply(permit, wallet);
-      known.add(wallet);
+  private static <C> Lookup<C> noting(Lookup<C> registered, KnownCallers known) {
+    return (permit, proof, audit) -> {
+      C caller = registered.find(permit, proof, audit);
+      if (proof.grant().isPresent()) {
+        known.addHolder(proof.wallet());
+      } else {
+        known.add(proof.wallet());
+      }
       return caller;
     };
+  }
+
+  /** A proof that covers a grant never acts for the app of its own wallet. */
+  private static Lookup<AppCaller> instanceOrHolder(
+      BiFunction<GatePermit, Wallet, AppCaller> instance, Optional<Grants> grants) {
+    return (permit, proof, audit) -> {
+      if (proof.grant().isEmpty()) {
+        return instance.apply(permit, proof.wallet());
+      }
+      VerifiedSecret secret = permit.secret();
+      Grant grant = grants.orElseThrow().open(secret, proof.grant().get(), proof.wallet());
+      audit.grant(grant);
+      return grants.orElseThrow().admit(secret, grant, wallet -> instance.apply(permit, wallet));
+    };
+  }
+
+  private static void enterShare(AppCaller caller, MemoryBudget.Reservation memory) {
+    if (caller.grant().isPresent()) {
+      memory.ofHolder(caller.appId(), caller.wallet());
+    } else {
+      memory.ofApp(caller.appId());
+    }
   }
 
   /** In grace the last known members are recognized, for reads and reports of the outage. */

@@ -1,16 +1,15 @@
 package io.novakms.http.guard;
 
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.Proof;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
-import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -34,8 +33,14 @@ record CallerPolicy<C>(
     CallerKind kind,
     Function<Gate, GatePermit> enter,
     CallerRates<C> rates,
-    BiFunction<GatePermit, Wallet, C> registered,
+    Lookup<C> registered,
     Function<C, TeePublicKey> key,
     BodyLimit bodyLimit,
     BiConsumer<C, MemoryBudget.Reservation> share,
-    Function<C, Optional<AppId>> app) {}
+    Function<C, Optional<AppId>> app) {
+  /** Finds the caller who made a proof. */
+  @FunctionalInterface
+  interface Lookup<C> {
+    C find(GatePermit permit, Proof proof, RequestAudit audit);
+  }
+}

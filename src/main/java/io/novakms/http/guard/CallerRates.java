@@ -33,13 +33,13 @@ interface CallerRates<C> {
   default void registered(InboundRequest request, Wallet wallet, C caller) {}
 
   /** Counts the opening of a channel, in place of {@link #registered}. */
-  default void opening(InboundRequest request, Wallet wallet) {}
+  default void opening(InboundRequest request, Wallet wallet, C caller) {}
 
   /** Counts an admitted request as {@code cost} requests in total. */
   default void weighed(InboundRequest request, Wallet wallet, C caller, int cost) {}
 
   /** Counts the size and the work of an answered request. It refuses only later requests. */
-  default void answered(InboundRequest request, Wallet wallet) {}
+  default void answered(InboundRequest request, Wallet wallet, C caller) {}
 
   /** The limits of apps. A wallet that is over its own limit takes nothing from its app's. */
   record OfApps(RateLimits limits) implements CallerRates<AppCaller> {
@@ -66,24 +66,37 @@ interface CallerRates<C> {
     @Override
     public void registered(InboundRequest request, Wallet wallet, AppCaller caller) {
       limits.checkRegistered(request.client(), wallet);
+      checkHolder(caller, 1, 1);
       limits.apps().check(caller.appId(), 1, 1);
     }
 
     /** The app's limit is spared, or it would admit only half as many short-lived callers. */
     @Override
-    public void opening(InboundRequest request, Wallet wallet) {
+    public void opening(InboundRequest request, Wallet wallet, AppCaller caller) {
       limits.checkRegistered(request.client(), wallet);
+      checkHolder(caller, 1, 1);
     }
 
     @Override
     public void weighed(InboundRequest request, Wallet wallet, AppCaller caller, int cost) {
       limits.checkCost(request.client(), wallet, cost);
+      checkHolder(caller, cost - 1, cost);
       limits.apps().check(caller.appId(), cost - 1, cost);
     }
 
     @Override
-    public void answered(InboundRequest request, Wallet wallet) {
+    public void answered(InboundRequest request, Wallet wallet, AppCaller caller) {
       limits.charge(wallet, request.size().requests(), request.work().requests());
+      if (caller.grant().isPresent()) {
+        long requests = request.size().requests() + request.work().requests();
+        limits.holders().charge(caller.appId(), wallet, requests);
+      }
+    }
+
+    private void checkHolder(AppCaller caller, int requests, int total) {
+      if (caller.grant().isPresent()) {
+        limits.holders().check(caller.appId(), caller.wallet(), requests, total);
+      }
     }
   }
 }

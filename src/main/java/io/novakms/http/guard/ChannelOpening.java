@@ -23,6 +23,7 @@ record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCall
   public JsonNode answer(AuthenticatedRequest<AppCaller> request) {
     // An opening reaches no key and no value, and each request in the channel has its own event.
     request.audit().onlyFailures();
+    request.allowEveryGrant();
     request.work().add(Work.Unit.REQUEST, REQUESTS);
     Channels.Opened opened = open(request);
     return JsonNodeFactory.instance

@@ -108,7 +108,7 @@ sealed class InEnvelope extends Form {
 
     @Override
     <C> void countRate(CallerRates<C> rates, C caller) {
-      rates.opening(request, proof.wallet());
+      rates.opening(request, proof.wallet(), caller);
     }
 
     @Override

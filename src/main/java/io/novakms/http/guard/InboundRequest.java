@@ -5,6 +5,7 @@ import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.ClientAddress;
 import io.novakms.auth.Proof;
 import io.novakms.crypto.StrictJson;
+import io.novakms.grant.GrantToken;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
 import io.novakms.model.KmsException;
@@ -51,7 +52,8 @@ public final class InboundRequest {
       throw new KmsException(
           Kind.UNAUTHORIZED, "the header " + name + " must not occur more than once");
     }
-    if (!values.isEmpty() && values.get(0).length() > MAX_HEADER_CHARS) {
+    int maxChars = name.equals(GrantToken.HEADER) ? GrantToken.MAX_CHARS : MAX_HEADER_CHARS;
+    if (!values.isEmpty() && values.get(0).length() > maxChars) {
       throw new KmsException(Kind.UNAUTHORIZED, "the header " + name + " is too long");
     }
     return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
@@ -66,7 +68,7 @@ public final class InboundRequest {
   Binding binding(Proof proof) {
     String query = proof.channelRoute().map(ChannelRoute::query).orElse(request.getQueryString());
     String route = request.getRequestURI() + (query == null ? "" : "?" + query);
-    return Binding.of(request.getMethod(), route, proof.signature());
+    return Binding.of(request.getMethod(), route, proof.signature()).under(proof.grant());
   }
 
   /** Returns the route, if it has the form of a channel's. */

@@ -6,6 +6,7 @@ import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.audit.AuditLog;
 import io.novakms.audit.SignatureFacts;
+import io.novakms.grant.Grant;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.RequestId;
 import io.novakms.model.AppId;
@@ -81,6 +82,11 @@ public final class RequestAudit {
   /** The registry knows the caller, as an instance of {@code app} where it is one. */
   void known(Optional<AppId> app) {
     actor = actor.known(app);
+  }
+
+  /** The caller holds {@code grant}, or has just issued it. */
+  public void grant(Grant grant) {
+    actor = actor.with(grant);
   }
 
   /** Returns the caller's app; empty until the registry has named one. */

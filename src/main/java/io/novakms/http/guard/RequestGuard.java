@@ -192,7 +192,7 @@ public class RequestGuard {
       steps.check(RATE_LIMIT, () -> policy.rates().received(request));
       Proof proof = steps.get(PROOF, () -> authenticate(policy.kind(), steps));
       steps.check(RATE_LIMIT, () -> policy.rates().proven(request, proof.wallet()));
-      Known<C> known = steps.get(REGISTRY, () -> lookUp(policy, permit, request, proof));
+      Known<C> known = steps.get(REGISTRY, () -> lookUp(policy, permit, steps, proof));
       steps.audit().known(known.app());
       Form form =
           steps.get(PROOF, () -> steps.chooseForm(proof, known.app(), Optional.of(known.key())));
@@ -205,7 +205,7 @@ public class RequestGuard {
     // The signature covers only that of the request, so the TEE makes it meanwhile.
     Consumer<ResponseBuilder> signature = form.beginSignature();
     ResponseBuilder response = answerSealed(known, steps, form, handler);
-    known.policy().rates().answered(steps.request(), known.proof().wallet());
+    known.policy().rates().answered(steps.request(), known.proof().wallet(), known.caller());
     steps.request().memory().coverAnswer();
     signature.accept(response);
     return steps.withNextNonce(response, known.proof());
@@ -245,20 +245,21 @@ public class RequestGuard {
   }
 
   private static <C> Known<C> lookUp(
-      CallerPolicy<C> policy, GatePermit permit, InboundRequest request, Proof proof) {
-    C caller = registered(policy, permit, request, proof.wallet());
+      CallerPolicy<C> policy, GatePermit permit, GuardSteps steps, Proof proof) {
+    C caller = registered(policy, permit, steps, proof);
     return new Known<>(
         policy, permit, proof, caller, policy.key().apply(caller), policy.app().apply(caller));
   }
 
-  /** Returns what the registry knows of {@code wallet}, and counts a refusal against its rate. */
+  /** Returns what the registry knows of the caller, and counts a refusal against its rate. */
   private static <C> C registered(
-      CallerPolicy<C> policy, GatePermit permit, InboundRequest request, Wallet wallet) {
+      CallerPolicy<C> policy, GatePermit permit, GuardSteps steps, Proof proof) {
+    InboundRequest request = steps.request();
     try {
-      return policy.registered().apply(permit, wallet);
+      return policy.registered().find(permit, proof, steps.audit());
     } catch (KmsException e) {
       if (e.kind() == KmsException.Kind.UNAUTHORIZED || e.kind() == KmsException.Kind.FORBIDDEN) {
-        policy.rates().unregistered(request, wallet);
+        policy.rates().unregistered(request, proof.wallet());
       } else {
         policy.rates().unanswered(request);
       }
@@ -274,7 +275,7 @@ public class RequestGuard {
       // Replication goes on without the audit log, since most of it causes no events.
       steps.audit().requireWritable();
     }
-    return handler.answer(
+    AuthenticatedRequest<C> authenticated =
         new AuthenticatedRequest<>(
             known.caller(),
             known.proof(),
@@ -283,6 +284,9 @@ public class RequestGuard {
             sealed.json(),
             body,
             steps.audit(),
-            cost -> known.policy().rates().weighed(request, wallet, known.caller(), cost)));
+            cost -> known.policy().rates().weighed(request, wallet, known.caller(), cost));
+    JsonNode result = handler.answer(authenticated);
+    authenticated.requireAllowed();
+    return result;
   }
 }

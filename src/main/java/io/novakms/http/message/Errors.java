@@ -4,6 +4,7 @@ import io.novakms.auth.BusyException;
 import io.novakms.auth.RateLimitedException;
 import io.novakms.budget.BudgetExceededException;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.grant.NotGrantedException;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.NotServedException;
@@ -63,6 +64,9 @@ public final class Errors {
   /** Returns the body of {@code response}, with the values that only the caller may read. */
   public static ObjectNode bodyInEnvelope(Response response, KmsException error) {
     ObjectNode body = (ObjectNode) Json.tree(response.getEntity());
+    if (error instanceof NotGrantedException refusal) {
+      return body.put("message", refusal.sealedMessage());
+    }
     return error instanceof PolicyDeniedException denial
         ? body.put("message", denial.messageWithValues())
         : body;

@@ -6,6 +6,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.store.KeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
@@ -38,7 +39,11 @@ public final class Fields {
 
   /** The text {@code name}, which has to be there. */
   public String text(String name) {
-    String text = body.path(name).stringValue(null);
+    return text(name, body.path(name));
+  }
+
+  private static String text(String name, JsonNode value) {
+    String text = value.stringValue(null);
     if (text == null) {
       throw refused("'" + name + "' has to be a string");
     }
@@ -51,6 +56,14 @@ public final class Fields {
   /** The text {@code name}, or {@code otherwise} where it is not there. */
   public String text(String name, String otherwise) {
     return has(name) ? text(name) : otherwise;
+  }
+
+  /** Returns the array of texts {@code name}, which must be there. */
+  public List<String> texts(String name) {
+    if (!body.path(name).isArray()) {
+      throw refused("'" + name + "' must be an array of strings");
+    }
+    return body.path(name).valueStream().map(one -> text(name + "[]", one)).toList();
   }
 
   /** The text {@code name} of 1 to {@code most} characters; empty where it is not there. */

@@ -1,0 +1,62 @@
+package io.novakms.grant;
+
+import io.novakms.grant.Right.Kind;
+import io.novakms.model.SecretName;
+import java.util.ArrayList;
+import java.util.List;
+
+/** All rights of one grant. Whatever they do not cover is refused. */
+public record Rights(List<Right> all) {
+  private static final int MAX_RIGHTS = 64;
+  private static final String ADMINS = "nova-kms/admins";
+
+  /**
+   * Reads rights as people write them.
+   *
+   * @throws IllegalArgumentException if there are none or too many, or one is malformed. The
+   *     message names its position
+   */
+  public static Rights parse(List<String> texts) {
+    if (texts.isEmpty() || texts.size() > MAX_RIGHTS) {
+      throw new IllegalArgumentException("a grant must have 1 to " + MAX_RIGHTS + " rights");
+    }
+    List<Right> rights = new ArrayList<>();
+    for (String text : texts) {
+      try {
+        rights.add(Right.parse(text));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(
+            "right " + (rights.size() + 1) + " is invalid: " + e.getMessage(), e);
+      }
+    }
+    return new Rights(List.copyOf(rights));
+  }
+
+  /** Returns the right that is needed to read the stored value under {@code key}. */
+  public static Right toRead(String key) {
+    if (key.startsWith(SecretName.KEY_PREFIX)) {
+      return new Right(Kind.SECRET, key.substring(SecretName.KEY_PREFIX.length()), false);
+    }
+    return key.equals(ADMINS)
+        ? new Right(Kind.INSPECT, "", false)
+        : new Right(Kind.READ, key, false);
+  }
+
+  /** Returns whether one of these rights covers {@code needed}, whose name is literal. */
+  public boolean cover(Right needed) {
+    return all.stream().anyMatch(right -> right.covers(needed.kind(), needed.name()));
+  }
+
+  /** Returns whether {@code read} or {@code secret} covers {@code key}, so that lists show it. */
+  public boolean list(String key) {
+    return !key.equals(ADMINS) && cover(toRead(key));
+  }
+
+  /** Returns the beginnings of the keys that {@code read} and {@code secret} cover. */
+  public List<String> readableStarts() {
+    return all.stream()
+        .filter(right -> right.kind() == Kind.READ || right.kind() == Kind.SECRET)
+        .map(right -> (right.kind() == Kind.READ ? "" : SecretName.KEY_PREFIX) + right.name())
+        .toList();
+  }
+}

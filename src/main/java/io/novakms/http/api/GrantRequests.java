@@ -1,0 +1,105 @@
+package io.novakms.http.api;
+
+import io.novakms.crypto.SigningKey;
+import io.novakms.grant.Grant;
+import io.novakms.grant.GrantToken;
+import io.novakms.grant.Rights;
+import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.message.Fields;
+import io.novakms.keys.Grants;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.SecretName;
+import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
+import io.novakms.registry.AppCaller;
+import io.novakms.secret.VerifiedSecret;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+
+/** Reads an instance's request for a grant, and writes the response. */
+@Dependent
+public class GrantRequests {
+  private static final String VALID = "valid_seconds";
+
+  private final Grants grants;
+
+  /** Issues through {@code grants}. */
+  @Inject
+  public GrantRequests(Grants grants) {
+    this.grants = grants;
+  }
+
+  JsonNode issue(AuthenticatedRequest<AppCaller> request) {
+    VerifiedSecret secret = request.secret();
+    Fields fields = new Fields(request.body());
+    request.reserveTexts(2L * GrantToken.MAX_CHARS);
+    Grants.Issued issued =
+        grants.issue(
+            secret, request.caller(), name(fields), holder(fields), rights(fields), valid(fields));
+    request.audit().grant(issued.grant());
+    try (SigningKey cluster = secret.keys().clusterKey()) {
+      return issued
+          .grant()
+          .toJson()
+          .put("format", "nova-kms-grant-1")
+          .put("cluster_key", cluster.address().orElseThrow().address())
+          .put("unsigned_token", issued.unsignedToken())
+          .without(Grant.AFTER);
+    }
+  }
+
+  /** Returns the name of a grant, which has the form of a secret's. */
+  static String name(Fields fields) {
+    try {
+      return new SecretName(fields.text("name")).text();
+    } catch (IllegalArgumentException e) {
+      throw refused("'name' must have the form of a secret's: " + e.getMessage(), e);
+    }
+  }
+
+  private static Grant.Holder holder(Fields request) {
+    Fields holder =
+        request
+            .object("holder")
+            .orElseThrow(() -> refused("'holder' must have 'wallet' and 'tee_pubkey'", null));
+    return new Grant.Holder(
+        parsed(holder, "wallet", Wallet::parse),
+        parsed(holder, "tee_pubkey", TeePublicKey::parse),
+        Optional.of(holder.numberOrDigits("app_id", 0, 1, Long.MAX_VALUE))
+            .filter(id -> id > 0)
+            .map(AppId::of));
+  }
+
+  private static <T> T parsed(Fields holder, String field, Function<String, T> parser) {
+    try {
+      return parser.apply(holder.text(field));
+    } catch (IllegalArgumentException e) {
+      throw refused("'holder." + field + "' is malformed: take it from identity.json", e);
+    }
+  }
+
+  private static Rights rights(Fields fields) {
+    try {
+      return Rights.parse(fields.texts("allow"));
+    } catch (IllegalArgumentException e) {
+      throw refused("in 'allow', " + e.getMessage(), e);
+    }
+  }
+
+  private static Duration valid(Fields fields) {
+    if (!fields.has(VALID)) {
+      throw refused("'" + VALID + "' is missing: a grant must end, within 366 days", null);
+    }
+    return Duration.ofSeconds(fields.number(VALID, 0, 1, Grant.MAX_VALIDITY.toSeconds()));
+  }
+
+  private static KmsException refused(String why, Throwable cause) {
+    return new KmsException(Kind.BAD_REQUEST, why, cause);
+  }
+}
