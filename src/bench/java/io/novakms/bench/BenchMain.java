@@ -9,6 +9,7 @@ public final class BenchMain {
           new PolicyPart(),
           new LedgerPart(),
           new UsagePart(),
+          new GrantPart(),
           new CostPart(),
           new LoadPart(),
           new EnclavePart(),

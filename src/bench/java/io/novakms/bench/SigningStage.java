@@ -4,6 +4,10 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
+import io.novakms.grant.Grant;
+import io.novakms.grant.GrantToken;
+import io.novakms.grant.Rights;
+import io.novakms.keys.Grants;
 import io.novakms.keys.KeyGuard;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -21,6 +25,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
@@ -41,7 +46,13 @@ final class SigningStage implements AutoCloseable {
   private final TestNode node =
       new TestNode(
           TestSettings.with(
-              Map.of("RATE_LIMIT_PER_MINUTE", "10000000", "KMS_GATE_LEASE_SECONDS", "3600")),
+              Map.of(
+                  "RATE_LIMIT_PER_MINUTE",
+                  "10000000",
+                  "KMS_APP_RATE_EXCEPTIONS",
+                  "49=10000000",
+                  "KMS_GATE_LEASE_SECONDS",
+                  "3600")),
           time,
           time,
           Runnable::run);
@@ -56,6 +67,25 @@ final class SigningStage implements AutoCloseable {
 
   TestNode node() {
     return node;
+  }
+
+  /** Returns a caller that holds a grant of the app with {@code rights}. */
+  TestCaller holder(String... rights) {
+    TestCaller holder = new TestCaller(CallerKind.APP, node);
+    Grant.Holder keys = new Grant.Holder(holder.wallet(), holder.publicKey(), Optional.empty());
+    String unsigned =
+        node.graph
+            .bean(Grants.class)
+            .issue(
+                node.secret,
+                app.instanceOf(APP),
+                "job",
+                keys,
+                Rights.parse(List.of(rights)),
+                Duration.ofDays(1))
+            .unsignedToken();
+    holder.hold(unsigned + "." + app.sign(GrantToken.issuerText(unsigned)));
+    return holder;
   }
 
   /** Returns a further entry of the node, which has {@code guard}. */
@@ -87,9 +117,18 @@ final class SigningStage implements AutoCloseable {
 
   /** As above, through another entry of the same node. */
   double micros(NodeEntry through, String route, JsonNode body) {
-    Map<String, String> headers = new HashMap<>(app.proof(node.nonces.issue(CLIENT)));
+    return micros(through, app, route, body);
+  }
+
+  /** As above, for the {@link #holder} of a grant. */
+  double micros(TestCaller holder, String route, JsonNode body) {
+    return micros(entry, holder, route, body);
+  }
+
+  private double micros(NodeEntry through, TestCaller caller, String route, JsonNode body) {
+    Map<String, String> headers = new HashMap<>(caller.proof(node.nonces.issue(CLIENT)));
     headers.put("Content-Type", "application/json");
-    byte[] envelope = app.seal(body).toString().getBytes(StandardCharsets.UTF_8);
+    byte[] envelope = caller.seal(body).toString().getBytes(StandardCharsets.UTF_8);
     PeerHttp.Request request =
         new PeerHttp.Request(
             "POST", URI.create(TestNode.URL + route), headers, Optional.of(envelope));
@@ -100,7 +139,7 @@ final class SigningStage implements AutoCloseable {
     if (response.status() != PeerHttp.Head.OK) {
       throw new IllegalStateException(text);
     }
-    for (JsonNode result : app.open(text).path("results")) {
+    for (JsonNode result : caller.open(text).path("results")) {
       if (result.path("status").intValue() != PeerHttp.Head.OK) {
         throw new IllegalStateException(result.toString());
       }

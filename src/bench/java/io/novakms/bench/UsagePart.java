@@ -5,10 +5,7 @@ import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.testing.NodeEntry;
-import java.util.Arrays;
-import java.util.SplittableRandom;
 import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -20,7 +17,6 @@ import tools.jackson.databind.node.ObjectNode;
  * ratio is lower. It also excludes the background writes, which do not grow with the requests.
  */
 final class UsagePart implements Part {
-  private static final int PAIRS = 4_000;
   private static final int BATCH = 100;
   private static final double TARGET = 1.03;
 
@@ -72,32 +68,14 @@ final class UsagePart implements Part {
     KeyGuard guard = stage.node().graph.bean(KeyGuard.class);
     NodeEntry noting = stage.entry(guard);
     NodeEntry silent = stage.entry(new WithoutNotes(guard));
-    double[] with = new double[PAIRS];
-    double[] without = new double[PAIRS];
-    // In a fixed order, work that recurs at every nth request would always fall on the same side.
-    RandomGenerator order = new SplittableRandom(1);
-    // The first half warms the JVM up, and its results are overwritten.
-    for (int n = 0; n < 2 * PAIRS; n++) {
-      JsonNode body = bodies.apply(n);
-      boolean isNotedFirst = order.nextBoolean();
-      if (isNotedFirst) {
-        with[n % PAIRS] = stage.micros(noting, route, body);
-      }
-      without[n % PAIRS] = stage.micros(silent, route, body);
-      if (!isNotedFirst) {
-        with[n % PAIRS] = stage.micros(noting, route, body);
-      }
-    }
-    report.add(Figure.of(name(), what + " without a note", mean(without), "µs"));
-    report.add(Figure.of(name(), what + " with a note", mean(with), "µs"));
+    Pairs times =
+        Pairs.measure(
+            n -> stage.micros(noting, route, bodies.apply(n)),
+            n -> stage.micros(silent, route, bodies.apply(n)));
+    report.add(Figure.of(name(), what + " without a note", times.second(), "µs"));
+    report.add(Figure.of(name(), what + " with a note", times.first(), "µs"));
     report.add(
-        Target.below(
-            what + " with a note, against without", TARGET, mean(with) / mean(without), "times"));
-  }
-
-  /** Leaves out the slowest twentieth, whose few interruptions outweigh all notes together. */
-  private static double mean(double[] micros) {
-    return Arrays.stream(micros).sorted().limit(micros.length * 19L / 20).average().orElseThrow();
+        Target.below(what + " with a note, against without", TARGET, times.ratio(), "times"));
   }
 
   private static JsonNode batch(int number) {

@@ -5,6 +5,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /**
  * The further rate limits of the holders of grants. An app can make any number of them, so they
@@ -17,6 +18,7 @@ public final class HolderRates {
 
   private final RateLimiter all;
   private final RateLimiter each;
+  private volatile ToIntFunction<AppId> rateOfEach = _ -> Integer.MAX_VALUE;
 
   private record Holder(AppId app, Wallet wallet) {}
 
@@ -28,11 +30,17 @@ public final class HolderRates {
 
   void setLimits(AppLimits limits) {
     all.setRates(app -> Optional.of(shared(limits, (AppId) app)));
-    each.setRates(holder -> Optional.of(Math.ceilDiv(shared(limits, ((Holder) holder).app()), 2)));
+    rateOfEach = app -> Math.ceilDiv(shared(limits, app), 2);
+    each.setRates(holder -> Optional.of(rateOfEach.applyAsInt(((Holder) holder).app())));
   }
 
   private static int shared(AppLimits limits, AppId app) {
     return limits.rateOf(app).map(rate -> Math.ceilDiv(rate, 2)).orElse(PER_MINUTE);
+  }
+
+  /** Returns what a call of {@code cost} counts for others: at most one holder's whole bucket. */
+  public int capped(AppId app, long cost) {
+    return (int) Math.min(cost, rateOfEach.applyAsInt(app));
   }
 
   /**
@@ -49,7 +57,7 @@ public final class HolderRates {
   public void charge(AppId app, Wallet holder, long requests) {
     if (requests > 0) {
       each.charge(new Holder(app, holder), requests);
-      all.charge(app, requests);
+      all.charge(app, capped(app, requests));
     }
   }
 

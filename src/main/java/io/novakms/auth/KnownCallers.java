@@ -54,10 +54,13 @@ public final class KnownCallers {
     holders.put(wallet, true);
   }
 
+  /** Returns whether {@code wallet} has held a grant. That earns it no share of its own. */
+  boolean isHolder(Wallet wallet) {
+    return holders.getIfPresent(wallet) != null;
+  }
+
   /** Whether {@code wallet} is one of them. */
   public boolean contains(Wallet wallet) {
-    return wallets.getIfPresent(wallet) != null
-        || holders.getIfPresent(wallet) != null
-        || operators.contains(wallet);
+    return wallets.getIfPresent(wallet) != null || operators.contains(wallet);
   }
 }

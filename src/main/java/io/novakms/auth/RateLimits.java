@@ -110,8 +110,12 @@ public final class RateLimits {
    * @throws RateLimitedException where it is one too many
    */
   public void checkProven(ClientAddress client, Wallet wallet) {
+    checkProven(client, wallet, known.contains(wallet));
+  }
+
+  private void checkProven(ClientAddress client, Wallet wallet, boolean isKnown) {
     refund(nonces, client, NONCES_PER_PROOF);
-    if (!known.contains(wallet)) {
+    if (!isKnown) {
       requests.checkNewcomer(client);
     } else if (limitsPerWallet) {
       wallets.answered().checkWallet(wallet, 1, 1);
@@ -127,8 +131,9 @@ public final class RateLimits {
    * @throws RateLimitedException if the request is over a limit
    */
   public void checkInstance(ClientAddress client, Wallet wallet) {
-    if (!limitsPerWallet || known.contains(wallet)) {
-      checkProven(client, wallet);
+    boolean isKnown = known.contains(wallet) || known.isHolder(wallet);
+    if (!limitsPerWallet || isKnown) {
+      checkProven(client, wallet, isKnown);
       return;
     }
     refund(nonces, client, NONCES_PER_PROOF);

@@ -3,6 +3,7 @@ package io.novakms.grant;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -44,17 +45,18 @@ public record Grant(
   public static Grant of(JsonNode json) {
     JsonNode holder = json.required("holder");
     return new Grant(
-        json.required("name").stringValue(),
-        new AppId(json.required("app_id").bigIntegerValue()),
-        Wallet.parse(json.required("issuer").stringValue()),
+        json.required("name").asString(""),
+        new AppId(json.required("app_id").bigIntegerValue(BigInteger.ZERO)),
+        Wallet.parse(json.required("issuer").asString("")),
         new Holder(
-            Wallet.parse(holder.required("wallet").stringValue()),
-            TeePublicKey.parse(holder.required("tee_pubkey").stringValue()),
-            holder.optional("app_id").map(id -> new AppId(id.bigIntegerValue()))),
-        Rights.parse(json.required("allow").valueStream().map(JsonNode::stringValue).toList()),
-        Instant.ofEpochSecond(json.required("issued_at").longValue()),
-        Instant.ofEpochSecond(json.required("expires_at").longValue()),
-        json.required(AFTER).longValue());
+            Wallet.parse(holder.required("wallet").asString("")),
+            TeePublicKey.parse(holder.required("tee_pubkey").asString("")),
+            holder.optional("app_id").map(id -> new AppId(id.bigIntegerValue(BigInteger.ZERO)))),
+        Rights.parse(
+            json.required("allow").valueStream().map(right -> right.asString("")).toList()),
+        Instant.ofEpochSecond(json.required("issued_at").longValue(0)),
+        Instant.ofEpochSecond(json.required("expires_at").longValue(0)),
+        json.required(AFTER).longValue(0));
   }
 
   /** Returns the terms as a token holds them. */

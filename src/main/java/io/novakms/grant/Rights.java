@@ -52,11 +52,15 @@ public record Rights(List<Right> all) {
     return !key.equals(ADMINS) && cover(toRead(key));
   }
 
-  /** Returns the beginnings of the keys that {@code read} and {@code secret} cover. */
-  public List<String> readableStarts() {
+  /** Returns the beginnings of the keys that a list with {@code prefix} may show. */
+  public List<String> listedStarts(String prefix) {
     return all.stream()
-        .filter(right -> right.kind() == Kind.READ || right.kind() == Kind.SECRET)
+        .filter(
+            right ->
+                right.kind() == Kind.SECRET
+                    || right.kind() == Kind.READ && !Right.isReserved(prefix))
         .map(right -> (right.kind() == Kind.READ ? "" : SecretName.KEY_PREFIX) + right.name())
+        .filter(start -> start.startsWith(prefix) || prefix.startsWith(start))
         .toList();
   }
 }

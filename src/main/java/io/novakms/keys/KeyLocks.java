@@ -291,11 +291,8 @@ public final class KeyLocks {
       throw new KmsException(
           Kind.STORAGE_FULL,
           ("the app's " + present.all().size() + " locks leave no room for another: lift some, or")
-              + " disable a name that covers many keys"
-              + (present.revocations().byName().isEmpty()
-                  ? ""
-                  : ". 'nova-kms grant revoke --all' frees the room of its revocations")
-              + ". Nothing was changed");
+              + " disable a name that covers many keys. 'nova-kms grant revoke --all' has room of its own,"
+              + " and frees that of other revocations. Nothing was changed");
     }
     return Optional.of(value);
   }

@@ -19,6 +19,7 @@ import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -163,6 +164,23 @@ class GrantRoutesTest extends ServedGrants {
   }
 
   @Test
+  void instanceRevokesAllGrantsAfterAnAdminHasFilledTheLocks() {
+    Tee admin = person();
+    write("nova-kms/admins", "[\"" + admin.wallet().address() + "\"]");
+    TestApp holder = holder("inspect");
+    for (int length = 8_000, number = 0; length > 0; number++) {
+      ObjectNode lock = object().put("name", number + "a".repeat(length));
+      length /= send(admin, APPS + "locks/disable", lock).status() == 200 ? 1 : 4;
+    }
+    assertRefused(
+        app.send("POST", REVOKE, object().put("name", "job")), 507, "storage_full", "--all");
+
+    app.call("POST", REVOKE, object().put("name", "*"));
+
+    assertRefused(probe(holder), 403, "grant_ended");
+  }
+
+  @Test
   void grantIsNotIssuedBeforeEveryMemberCouldFollowItsRevocation() {
     joinSilentMembers(1);
 
@@ -272,6 +290,7 @@ class GrantRoutesTest extends ServedGrants {
 
     assertOk(app.get(DATA + "/own/address"));
     assertRefused(holder("read:own/address").get(DATA + "/own/address"), 404, "not_found");
+    assertNotGranted(holder("write:own/address").send("PUT", DATA, value("own/address", "x")));
   }
 
   @Test
@@ -357,5 +376,20 @@ class GrantRoutesTest extends ServedGrants {
         .map(one -> IntStream.range(0, 9).filter(_ -> probe(one).answer().status() == 200).count())
         .containsExactly(4L, 4L, 0L);
     assertOk(probe(app));
+  }
+
+  @Test
+  void costlyBatchTakesNoMoreThanItsHoldersOwnRate() {
+    restart(Map.of("KMS_APP_RATE_LIMIT_PER_MINUTE", "240"));
+    TestApp other = holder("inspect");
+    ObjectNode batch = object();
+    ObjectNode sign = object().put("op", "sign").put("algorithm", "ml-dsa-87").put("key", "a");
+    batch.putArray("operations").addAll(Collections.nCopies(100, sign));
+
+    assertOk(holder("inspect").send("POST", "/kms/batch", batch));
+
+    assertOk(probe(other));
+    assertOk(probe(app));
+    assertThat(node.limits.known().contains(other.wallet())).isFalse();
   }
 }

@@ -41,6 +41,8 @@ class MessageKeyRouteTest extends ServedGrants {
       }
       assertThat(decrypt(holder.call("POST", MESSAGE_KEY, request), one))
           .isEqualTo(bytes(one, "plaintext"));
+      assertThat(audit.last().path(one.has("erasable_key") ? "key" : "path").asString())
+          .endsWith(one.path(one.has("erasable_key") ? "erasable_key" : "path").asString());
     }
   }
 

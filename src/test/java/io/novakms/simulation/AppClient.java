@@ -7,6 +7,8 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.StrictJson;
+import io.novakms.crypto.WalletKey;
+import io.novakms.grant.GrantToken;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
@@ -50,6 +52,7 @@ final class AppClient {
   private final Map<String, String> nonces = new HashMap<>();
   private final Supplier<ChannelCalls> newChannels;
   private Optional<ChannelCalls> channels = Optional.empty();
+  private Optional<Held> held = Optional.empty();
   private Duration patience = Duration.ofSeconds(10);
 
   /** An instance of {@code app} with keys of its own. */
@@ -97,6 +100,14 @@ final class AppClient {
   /** Sends further calls of the instance in channels, in place of envelopes. */
   void useChannels() {
     channels = Optional.of(newChannels.get());
+  }
+
+  private record Held(GrantToken token, WalletKey key) {}
+
+  /** Sends further envelopes under a grant to the wallet of {@code key}. */
+  void hold(String token, WalletKey key) {
+    held = Optional.of(new Held(GrantToken.of(token), key));
+    nonces.clear();
   }
 
   /** Sets the time-out of each further request. */
@@ -232,6 +243,18 @@ final class AppClient {
         Long.toString(
             MachineClock.BEGINNING.plusNanos(node.clock().nanosOfTimeline()).getEpochSecond());
     String message = ProofOfPossession.message(CallerKind.APP, nonce, wallet, timestamp);
+    if (held.isPresent()) {
+      GrantToken token = held.get().token();
+      return Map.of(
+          CallerKind.APP.signatureHeader(),
+          signatures.sign(held.get().key(), token.proofText(message)),
+          CallerKind.APP.nonceHeader(),
+          nonce,
+          CallerKind.APP.timestampHeader(),
+          timestamp,
+          GrantToken.HEADER,
+          token.text());
+    }
     return Map.of(
         CallerKind.APP.signatureHeader(),
         tee.sign(message),

@@ -2,6 +2,7 @@ package io.novakms.http.api;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.Right;
 import io.novakms.grant.Rights;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
@@ -117,6 +118,9 @@ final class ConditionalData {
       int heldBytes) {
     if (RuntimeWallet.privateKeyOf(write.key()).isEmpty()) {
       return claim(request, write, sealed, heldBytes);
+    }
+    if (isWrittenOnce(write.key())) {
+      request.require(Right.Kind.READ, RuntimeWallet.privateKeyOf(write.key()).orElseThrow());
     }
     // A wallet's address depends on a consistent read of its private key.
     return new DataStep.Alone(

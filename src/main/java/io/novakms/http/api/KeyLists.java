@@ -3,6 +3,7 @@ package io.novakms.http.api;
 import io.novakms.grant.Rights;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.Work.Unit;
+import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -122,10 +123,12 @@ final class KeyLists {
     }
     Rights rights = request.grant().get().rights();
     request.allowEveryGrant();
-    List<String> starts =
-        rights.readableStarts().stream()
-            .filter(start -> start.startsWith(prefix) || prefix.startsWith(start))
-            .toList();
+    List<String> starts = rights.listedStarts(prefix);
+    if (starts.isEmpty()) {
+      // The time of the response must not depend on the hidden keys with this prefix.
+      Keys probe = keys(request, KeyUse.PROBE_PATH, Optional.empty(), 1, mode);
+      return new Keys(List.of(), probe.isComplete(), probe.isFresh());
+    }
     boolean isNarrower = starts.size() == 1 && starts.getFirst().startsWith(prefix);
     String start = isNarrower ? starts.getFirst() : prefix;
     // Few rounds find a holder's keys among many others, because each reads far more.
@@ -133,7 +136,7 @@ final class KeyLists {
       Keys listed = keys(request, start, after, (int) Math.min(count, MAX_SCAN), mode);
       request.work().add(Unit.COMPARISON, (long) KEY_COMPARISONS * listed.all().size());
       List<String> own = listed.all().stream().filter(rights::list).toList();
-      if (starts.isEmpty() || own.size() >= limit || listed.all().size() < count) {
+      if (own.size() >= limit || listed.all().size() < count) {
         return new Keys(own, listed.isComplete(), listed.isFresh());
       }
     }

@@ -51,20 +51,24 @@ record MessageKeys(AppData data, KeyOperations keys) {
     request.require(kind, "");
     Optional<String> erasable = fields.optionalText(ERASABLE_KEY, MAX_NAME_CHARS);
     CiphertextHeader header = header(request, fields, erasable.isPresent());
-    request.audit().target(Target.path(header.path()).inGeneration(header.generation()));
     // By the echo, two processes that resume from one memory image tell their responses apart.
     ObjectNode echo = JsonNodeFactory.instance.objectNode();
     fields.optionalText(NONCE, MAX_NONCE_CHARS).ifPresent(nonce -> echo.put(NONCE, nonce));
     if (erasable.isEmpty()) {
       return new DataStep.Done(response(request, header, "", new byte[0]).setAll(echo));
     }
+    // The event names the erasable key, because that tells whose data was read.
+    Target target =
+        Target.key(ErasableKeys.PREFIX + erasable.get()).inGeneration(header.generation());
+    request.audit().target(target);
     return data.beginConsistentRead(
         request,
-        ErasableKeys.PREFIX + erasable.get(),
-        stored ->
-            response(request, header, erasable.get(), seed(stored))
-                .put(ERASABLE_KEY, erasable.get())
-                .setAll(echo));
+        target.name(),
+        stored -> {
+          ObjectNode response = response(request, header, erasable.get(), seed(stored));
+          request.audit().target(target);
+          return response.put(ERASABLE_KEY, erasable.get()).setAll(echo);
+        });
   }
 
   private static CiphertextHeader header(

@@ -80,8 +80,9 @@ interface CallerRates<C> {
     @Override
     public void weighed(InboundRequest request, Wallet wallet, AppCaller caller, int cost) {
       limits.checkCost(request.client(), wallet, cost);
-      checkHolder(caller, cost - 1, cost);
-      limits.apps().check(caller.appId(), cost - 1, cost);
+      int shared = caller.grant().isEmpty() ? cost : limits.holders().capped(caller.appId(), cost);
+      checkHolder(caller, shared - 1, shared);
+      limits.apps().check(caller.appId(), shared - 1, shared);
     }
 
     @Override

@@ -56,6 +56,46 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void holdersLeaveEachOtherAndTheInstancesMemory() {
+    holding(holder(budget, 1), 75);
+    assertThatThrownBy(() -> holder(budget, 1)).isInstanceOf(RateLimitedException.class);
+    holding(holder(budget, 2), 75);
+
+    assertThatThrownBy(() -> holder(budget, 3)).isInstanceOf(RateLimitedException.class);
+    assertThatCode(() -> holding(app(1, 9), 150)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void holdersLeaveEachOtherAndTheInstancesPlaces() {
+    IntStream.range(0, 8).forEach(_ -> holder(large, 1));
+    assertThatThrownBy(() -> holder(large, 1)).isInstanceOf(RateLimitedException.class);
+    IntStream.range(0, 8).forEach(_ -> holder(large, 2));
+
+    assertThatThrownBy(() -> holder(large, 3)).isInstanceOf(RateLimitedException.class);
+  }
+
+  @Test
+  void singleRequestOfAHolderMayBeAsLargeAsAnInstances() {
+    Reservation only = holding(holder(budget, 1), 300);
+
+    assertRefusedAs(TOO_LARGE, () -> only.add(1));
+    only.close();
+    assertThat(budget.owners()).isZero();
+  }
+
+  private static Reservation holder(MemoryBudget memory, int number) {
+    Reservation request = memory.begin(false);
+    try {
+      request.ofClient(AddressBlock.parse("10.0.1." + number));
+      request.ofHolder(AppId.of(1), Members.wallet(number));
+      return request;
+    } catch (RateLimitedException e) {
+      request.close();
+      throw e;
+    }
+  }
+
+  @Test
   void whatArrivedBeforeTheAppWasKnownCountsForItsShare() {
     holding(app(1, 1), 200);
     Reservation unproven = holding(client(2, false), 200);
