@@ -16,7 +16,7 @@ from collections.abc import Callable
 from typing import Any, cast
 
 import nova_kms
-from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, NovaKmsError, Policy, Registry
+from nova_kms import AppKeys, AsyncNovaKms, Grant, Node, NovaKms, NovaKmsError, Policy, Registry
 
 ERRORS = {
     nova_kms.Undecided: "undecided",
@@ -30,6 +30,8 @@ ERRORS = {
     nova_kms.GenerationRetired: "generation_retired",
     nova_kms.InvalidCiphertext: "invalid_ciphertext",
     nova_kms.PolicyDenied: "policy_denied",
+    nova_kms.NotGranted: "not_granted",
+    nova_kms.GrantRefused: "grant_refused",
     nova_kms.Refused: "refused",
     nova_kms.Unavailable: "unavailable",
 }
@@ -62,14 +64,16 @@ def connect(ask: dict[str, Any]) -> NovaKms:
         return NovaKms.configured()
     app = ask["app"]
     keys = AppKeys(app["walletPrivateKey"], app["teePrivateKeyPkcs8"])
-    mode = ask.get("post_quantum")
+    options: dict[str, Any] = {"post_quantum": ask.get("post_quantum")}
+    if "grant" in ask:
+        options["grant"] = Grant(ask["grant"])
     if "--registry" in sys.argv:
         registry = Registry(ask["novaAppRegistry"], ask["kmsAppId"], ask["rpcUrl"])
-        return NovaKms.nodes(registry, keys, cluster_key="none", post_quantum=mode)
+        return NovaKms.nodes(registry, keys, cluster_key="none", **options)
     nodes = [Node(node["url"], node["wallet"], node["teePubkey"]) for node in ask["nodes"]]
     if "--async" in sys.argv:
-        return cast(NovaKms, Awaited(AsyncNovaKms.nodes(nodes, keys, post_quantum=mode)))
-    return NovaKms.nodes(nodes, keys, post_quantum=mode)
+        return cast(NovaKms, Awaited(AsyncNovaKms.nodes(nodes, keys, **options)))
+    return NovaKms.nodes(nodes, keys, **options)
 
 
 def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
@@ -119,8 +123,11 @@ def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
 
 
 def carry_out_extension(kms: NovaKms, ask: dict[str, Any], timeout: float) -> dict[str, Any]:
-    """Performs the calls for secrets, paged lists and batches."""
+    """Performs the calls for secrets, paged lists, batches and grants."""
     match ask["do"]:
+        case "issue_grant":
+            terms = ask["name"], ask["holder"], ask["allow"], ask["valid_seconds"]
+            return {"grant": json.loads(kms.issue_grant(*terms, timeout=timeout).to_json())}
         case "secret":
             return {"value": base64.b64encode(kms.secret(ask["name"], timeout=timeout)).decode()}
         case "list":
@@ -170,7 +177,7 @@ def main() -> None:
                 if kms is not None:
                     kms.close()
                 kms = connect(ask)
-                answer = {"mode": ask.get("mode")}
+                answer = {"mode": ask.get("mode"), "grant": "grant" in ask}
             elif kms is None:
                 raise ValueError("a scene begins with 'connect'")
             else:

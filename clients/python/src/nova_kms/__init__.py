@@ -12,11 +12,13 @@ from .errors import (
     Conflict,
     Expired,
     GenerationRetired,
+    GrantRefused,
     InvalidCiphertext,
     InvalidProof,
     KeyDisabled,
     KeyErased,
     KeyMissing,
+    NotGranted,
     NotReplicated,
     NovaKmsError,
     PolicyDenied,
@@ -27,6 +29,8 @@ from .errors import (
     Undecided,
     UnexpectedKey,
 )
+from .grants import Grant
+from .held_grant import GrantSource
 from .keys import AppKeys, CapsuleKeys, Keys
 from .listing import AsyncKeyIterator, KeyIterator
 from .operations import (
@@ -68,6 +72,9 @@ __all__ = [
     "GenerationRetired",
     "Get",
     "GetPublicKey",
+    "Grant",
+    "GrantRefused",
+    "GrantSource",
     "InvalidCiphertext",
     "InvalidProof",
     "KeyDisabled",
@@ -79,6 +86,7 @@ __all__ = [
     "MLDSA65Key",
     "MLDSA87Key",
     "Node",
+    "NotGranted",
     "NotReplicated",
     "NovaKms",
     "NovaKmsError",

@@ -12,6 +12,7 @@ from .errors import (
     Expired,
     GenerationRetired,
     KeyDisabled,
+    NotGranted,
     NotReplicated,
     NovaKmsError,
     PolicyDenied,
@@ -46,7 +47,7 @@ REQUEST_ID = "request_id"
 FINAL = (Conflict, Refused, StorageFull)
 """Errors that every node would tell."""
 
-OF_THE_KEY = (PolicyDenied, KeyDisabled, GenerationRetired)
+OF_THE_KEY = (PolicyDenied, KeyDisabled, GenerationRetired, NotGranted)
 """The errors of status 403 that every node would tell. Nodes can differ in whom they admit."""
 
 CONCLUSIVE = (Conflict, PolicyDenied)
@@ -63,8 +64,11 @@ _UNAVAILABLE: Mapping[str, type[NovaKmsError]] = {
 _REFUSED: Mapping[str, type[Refused]] = {
     "generation_retired": GenerationRetired,
     "key_disabled": KeyDisabled,
+    "not_granted": NotGranted,
     "policy_denied": PolicyDenied,
 }
+# These have the status of a failed condition, but are not about a write.
+_NO_CONFLICTS = ("key_erased", "key_missing", "upgrade_pending")
 _MAX_WORDS = 500
 
 
@@ -126,7 +130,7 @@ class Answer:
         if not self.is_proven:
             words += " (nothing proves that the node said so)"
         words += request_label(self.fields.get(REQUEST_ID))
-        if self.status == CONFLICT:
+        if self.status == CONFLICT and self.code not in _NO_CONFLICTS:
             kind = Expired if self.code == "expired" else Conflict
             return kind(words, self.fields.get("version"), self.fields.get("updated_at_ms"))
         if self.status == STORAGE_FULL:

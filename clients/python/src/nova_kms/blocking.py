@@ -13,6 +13,8 @@ from .channel import PostQuantum
 from .client import DEFAULT_TIMEOUT, AsyncNovaKms
 from .cluster import Directory
 from .ethereum import ChecksumAddress
+from .grants import Grant
+from .held_grant import GrantSource
 from .keys import CAPSULE_URL, Keys
 from .listing import KeyIterator
 from .operations import Algorithm, Operation, WriteConcern
@@ -57,6 +59,7 @@ class NovaKms:
         cluster_key: str | None = None,
         fallback_nodes: Iterable[str] | None = None,
         post_quantum: PostQuantum | None = None,
+        grant: GrantSource | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> NovaKms:
         """A client that asks the nodes themselves, and believes only what they are proven to say.
@@ -73,6 +76,9 @@ class NovaKms:
             post_quantum: ``"require"`` calls no node without a channel. ``"prefer"`` uses envelopes
                 with such a node, as native nodes need, and ``"off"`` with every node. If left out,
                 ``NOVA_KMS_CLIENT_POST_QUANTUM`` applies, or else ``"require"``.
+            grant: Makes the client act for the app that issued it. It is a :class:`Grant`, the
+                path of a file that may be replaced, or a function that returns a new grant. If
+                left out, ``NOVA_KMS_CLIENT_GRANT_FILE`` applies.
             timeout: Seconds that a call may take.
         """
         return cls(
@@ -83,6 +89,7 @@ class NovaKms:
                 cluster_key=cluster_key,
                 fallback_nodes=fallback_nodes,
                 post_quantum=post_quantum,
+                grant=grant,
                 timeout=timeout,
             )
         )
@@ -110,16 +117,19 @@ class NovaKms:
         return cls(AsyncNovaKms.capsule(url, trusts_absence=trusts_absence, timeout=timeout))
 
     @classmethod
-    def configured(cls, environment: Mapping[str, str] | None = None) -> NovaKms:
+    def configured(
+        cls, environment: Mapping[str, str] | None = None, *, grant: GrantSource | None = None
+    ) -> NovaKms:
         """Returns the client that the ``NOVA_KMS_CLIENT_*`` variables describe.
 
         Args:
             environment: The variables; those of the process if left out.
+            grant: As for :meth:`nodes`.
 
         Raises:
             ValueError: If a variable is missing or wrong. The message names it.
         """
-        return cls(AsyncNovaKms.configured(environment))
+        return cls(AsyncNovaKms.configured(environment, grant=grant))
 
     def close(self) -> None:
         """Closes all connections, and ends calls that are under way. Later ones open new ones."""
@@ -644,6 +654,33 @@ class NovaKms:
         An empty list admits nobody.
         """
         return self._run(self._client.set_admins(addresses, timeout=timeout))
+
+    def issue_grant(
+        self,
+        name: str,
+        holder: Mapping[str, str],
+        allow: Iterable[str],
+        valid: timedelta | float,
+        *,
+        holder_app_id: int | None = None,
+        timeout: float | None = None,
+    ) -> Grant:
+        """Lets a key pair act for this app with some rights. It ends if this instance is removed.
+
+        Args:
+            name: The name under which the grant is audited and revoked.
+            holder: The holder's ``identity.json``, or :attr:`AppKeys.identity`.
+            allow: The rights, such as ``read:orders/*``.
+            valid: The grant's lifetime, of at most 366 days.
+            holder_app_id: The app of a holder that is a registered instance. The grant then also
+                ends if that instance is removed.
+            timeout: Seconds.
+        """
+        return self._run(
+            self._client.issue_grant(
+                name, holder, allow, valid, holder_app_id=holder_app_id, timeout=timeout
+            )
+        )
 
     def public_key(
         self,

@@ -52,6 +52,8 @@ _PAUSE = 1.0
 class Capsule:
     """Asks the runtime, which asks the nodes."""
 
+    is_holder = False
+
     def __init__(self, url: str, *, trusts_absence: bool) -> None:
         self._url = check_url("url", url).rstrip("/")
         self._trusts_absence = trusts_absence

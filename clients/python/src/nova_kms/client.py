@@ -30,6 +30,9 @@ from .errors import (
 from .ethereum import ChecksumAddress, checksummed, prefixed, read_address
 from .foreign import ForeignDirectory, ForeignKeys
 from .generations import check_generation
+from .grants import Grant, issue_request
+from .held_grant import GrantSource, pin_of
+from .holder_messages import HolderCipher
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
 from .latest import LatestKeys
 from .listing import MAX_PAGE_SIZE, AsyncKeyIterator
@@ -73,8 +76,8 @@ if TYPE_CHECKING:
 
 DEFAULT_TIMEOUT: float = DefaultTimeout(30)
 SECRETS = "nova-kms/secrets/"
+ADMINS = "nova-kms/admins"
 
-_ADMINS = "nova-kms/admins"
 _SECRET_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")
 _FIRST_POLL = 0.25
 _LONGEST_POLL = 2.0
@@ -112,15 +115,17 @@ class AsyncNovaKms:
         cluster_key: str | None = None,
         fallback_nodes: Iterable[str] | None = None,
         post_quantum: PostQuantum | None = None,
+        grant: GrantSource | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.nodes`."""
         settings, http = Settings(os.environ), Http(ca)
-        pin = settings.pin(cluster_key, is_required=isinstance(nodes, Registry))
+        held = settings.grant(grant)
+        pin = settings.pin(cluster_key, is_required=isinstance(nodes, Registry) and not held)
         urls = None if fallback_nodes is None else list(_several("fallback_nodes", fallback_nodes))
         directory = Listed(nodes) if isinstance(nodes, Sequence) else nodes
         if type(directory) is Registry:
-            directory = settings.with_fallback(directory, http, pin, urls)
+            directory = settings.with_fallback(directory, http, pin_of(pin, held), urls)
         elif urls:
             raise ValueError("fallback_nodes stand in for a Registry, so 'nodes' must be one")
         elif type(directory) is not Listed:
@@ -129,7 +134,7 @@ class AsyncNovaKms:
             keys = ForeignKeys(keys)
         mode = settings.post_quantum(post_quantum)
         return cls(
-            Cluster(directory, keys or CapsuleKeys(), http, pin, mode),
+            Cluster(directory, keys or CapsuleKeys(), http, pin, mode, held=held),
             timeout,
             settings.generation(),
         )
@@ -147,10 +152,14 @@ class AsyncNovaKms:
         return cls(Capsule(url, trusts_absence=trusts_absence), timeout)
 
     @classmethod
-    def configured(cls, environment: Mapping[str, str] | None = None) -> AsyncNovaKms:
+    def configured(
+        cls, environment: Mapping[str, str] | None = None, *, grant: GrantSource | None = None
+    ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.configured`."""
         settings = Settings(os.environ if environment is None else environment)
-        return cls(settings.way(), settings.timeout() or DEFAULT_TIMEOUT, settings.generation())
+        return cls(
+            settings.way(grant), settings.timeout() or DEFAULT_TIMEOUT, settings.generation()
+        )
 
     async def close(self) -> None:
         """As :meth:`nova_kms.NovaKms.close`."""
@@ -526,7 +535,21 @@ class AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.set_admins`."""
         admins = [read_address("addresses", a) for a in _several("addresses", addresses)]
         value = json.dumps(list(dict.fromkeys(admins))).encode()
-        return await self.put(_ADMINS, value, timeout=timeout)
+        return await self.put(ADMINS, value, timeout=timeout)
+
+    async def issue_grant(
+        self,
+        name: str,
+        holder: Mapping[str, str],
+        allow: Iterable[str],
+        valid: timedelta | float,
+        *,
+        holder_app_id: int | None = None,
+        timeout: float | None = None,
+    ) -> Grant:
+        """As :meth:`nova_kms.NovaKms.issue_grant`."""
+        request = issue_request(name, holder, _several("allow", allow), valid, holder_app_id)
+        return Grant(await self._ask(request, timeout) or {})
 
     async def public_key(
         self,
@@ -739,7 +762,7 @@ class AsyncNovaKms:
         """Starts a call that has a deadline for each page of rows."""
         with self._sessions.get().joined():
             new_deadline = functools.partial(self._deadline, timeout)
-            yield MessageCipher(
+            yield (HolderCipher if self._way.is_holder else MessageCipher)(
                 self._batches, self._erasable, self._latest, as_policy(policy), new_deadline
             )
 

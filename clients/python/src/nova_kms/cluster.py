@@ -27,6 +27,7 @@ from .answer import (
 from .channel import PostQuantum
 from .choice import PROBE_SECONDS, Choice
 from .errors import (
+    GrantRefused,
     NotReplicated,
     NovaKmsError,
     Refused,
@@ -35,6 +36,8 @@ from .errors import (
 )
 from .exchange import NoChannels, NodeClient
 from .fallback import Fallback
+from .grants import signed
+from .held_grant import HeldGrant
 from .jobs import Job
 from .keys import Keys
 from .network_errors import NoAnswer
@@ -42,13 +45,14 @@ from .own_writes import OwnWrites
 from .pin import NOT_CERTIFIED, NotCertified
 from .race import Attempt, Race
 from .registry import Registry
-from .request import BATCH, MAX_IN_FLIGHT, Deadline, Lane, NoBatches, Node, Request
+from .request import BATCH, ISSUE, MAX_IN_FLIGHT, Deadline, Lane, NoBatches, Node, Request
 from .runtime import Slot, Slots, TimeUp, sleep, watched, within
 from .transport import Http, way_to
 
 _FIRST_PAUSE = 0.1
 _LONGEST_PAUSE = 2.0
 _AGE_AFTER_FAILURE = 5.0
+_NO_GRANTS = "it issues no grants; upgrade all nodes to release 3.0.0"
 _OUTAGE = "the cluster can't read the chain, and refuses this call until it can"
 
 
@@ -100,6 +104,7 @@ class _Failure:
     is_overtaken: bool = False
     is_permanent: bool = False
     is_limited: bool = False
+    grant_code: str = ""
     code: str = ""
     """If this node can't do the request at all: the code of the refusal if no node can."""
 
@@ -161,6 +166,14 @@ class _Call:
         if sealed and all(failure.is_chain_outage for failure in sealed):
             raise self.outage()
 
+    def forbidden(self, failures: Sequence[_Failure]) -> Refused:
+        """Returns the error for a caller that every node turns away."""
+        if codes := [failure.grant_code for failure in failures if failure.grant_code]:
+            return GrantRefused(self.words(), min(codes))
+        return Refused(
+            self.words(), NOT_CERTIFIED if all(f.code for f in failures) else "forbidden"
+        )
+
     def is_without_value(self, node: Node, members: int) -> bool:
         """Counts the word of a native node; true once most nodes have given theirs."""
         self._without_value.add(node)
@@ -203,7 +216,11 @@ class Cluster:
         http: Http,
         cluster_key: str | None,
         post_quantum: PostQuantum,
+        *,
+        held: HeldGrant | None = None,
     ) -> None:
+        self._held = held
+        self.is_holder = held is not None
         self._post_quantum = post_quantum
         self._cluster_key = cluster_key
         self._directory = directory
@@ -218,6 +235,8 @@ class Cluster:
 
     async def close(self) -> None:
         await Job.stop(self._probes)
+        if self._held:
+            self._held.close()
         await self._directory.close()
         await self._keys.close()
         await self._http.close()
@@ -244,6 +263,7 @@ class Cluster:
         pause = _FIRST_PAUSE
         max_age = math.inf
         while True:
+            grant = self._held and await self._held.refresh(deadline)
             if not await slot.take(deadline.remaining()):
                 raise call.error()
             nodes = await self._directory.nodes(deadline, max_age=max_age)
@@ -257,10 +277,11 @@ class Cluster:
                 call.is_adapted = False
                 continue
             if all(failure.is_forbidden for failure in failures):
+                if self._held and await self._held.refresh(deadline, is_refused=True) != grant:
+                    continue
                 # A node that started anew has other keys, and refuses what is for its old ones.
                 if set(await self._directory.nodes(deadline, max_age=0)) == set(nodes):
-                    code = NOT_CERTIFIED if all(f.code for f in failures) else "forbidden"
-                    raise Refused(call.words(), code)
+                    raise call.forbidden(failures)
                 continue
             call.end_if_hopeless(failures)
             if not any(failure.is_limited for failure in failures):
@@ -332,6 +353,7 @@ class Cluster:
                 self._cluster_key,
                 self._choice.measured,
                 post_quantum=self._post_quantum,
+                held=self._held,
             ),
         )
 
@@ -401,6 +423,10 @@ class Cluster:
     ) -> Mapping[str, Any] | _Failure | None:
         node = client.node
         answer = await client.ask(request)
+        if request.path == ISSUE and answer.status == OK:
+            return await signed(self._keys, answer.fields)
+        if request.path == ISSUE and answer.is_unsealed(NOT_FOUND):
+            return _Failure(node, Refused, _NO_GRANTS, code="unsupported")
         if answer.status == OK:
             ignored = request.ignored_by(answer.fields)
             return (
@@ -439,4 +465,5 @@ def _failure(node: Node, refusal: Answer) -> _Failure:
         is_sealed=refusal.is_proven,
         is_chain_outage=refusal.is_chain_outage,
         is_limited=refusal.status == TOO_MANY,
+        grant_code=refusal.code if refusal.code in ("grant_ended", "grant_invalid") else "",
     )

@@ -46,6 +46,21 @@ _TEXT_FORMS = (
 )
 
 
+class DataKey(bytes):
+    """The AES key of one message, followed by its nonce."""
+
+    BYTES = _KEY_BYTES + _NONCE_BYTES
+
+    @classmethod
+    def of(cls, key: bytes, header: Header) -> DataKey:
+        """Expands a derived key and any erasable key's seed, unless a node has done so."""
+        if isinstance(key, DataKey):
+            return key
+        is_root = header.format == 1
+        info = _ROOT_KEY_PATH if is_root else _FORMAT_2_INFO + (header.erasable_key or "")
+        return cls(HKDF(hashes.SHA256(), cls.BYTES, header.salt, info.encode()).derive(key))
+
+
 class Header(NamedTuple):
     """The fields of a ciphertext's header, and the name of its erasable key if it has one."""
 
@@ -202,9 +217,7 @@ def associated_bytes(value: bytes | str | None) -> bytes:
 
 
 def _data_key(key: bytes, header: Header) -> tuple[bytes, bytes]:
-    info = _ROOT_KEY_PATH if header.format == 1 else _FORMAT_2_INFO + (header.erasable_key or "")
-    hkdf = HKDF(hashes.SHA256(), _KEY_BYTES + _NONCE_BYTES, header.salt, info.encode())
-    derived = hkdf.derive(key)
+    derived = DataKey.of(key, header)
     return derived[:_KEY_BYTES], derived[_KEY_BYTES:]
 
 

@@ -11,7 +11,7 @@ from .operations import Get, Put
 from .request import Deadline, Way
 from .values import Value
 
-_PREFIX = "nova-kms/erasable/"
+PREFIX = "nova-kms/erasable/"
 _LIVE = b"\x01"
 # A value and not a deletion, which nodes forget, so that no restored backup brings the seed back.
 _ERASED = b"\x00"
@@ -56,7 +56,7 @@ class ErasableKeys:
         check_name(name)
         if isinstance(self._way, Capsule):
             raise Refused(f"the Capsule runtime has no erasable keys. {USE_NODES}", "unsupported")
-        return _PREFIX + name
+        return PREFIX + name
 
 
 def check_name(name: str) -> str:
@@ -84,6 +84,6 @@ def seed_of(name: str, value: Value | None) -> bytes:
         raise KeyErased(f"the erasable key '{name}' was erased; new data needs another name")
     if len(stored) != len(_LIVE) + _SEED_BYTES or not stored.startswith(_LIVE):
         raise KeyMissing(
-            f"the value of '{_PREFIX}{name}' is not an erasable key; restore it from a backup"
+            f"the value of '{PREFIX}{name}' is not an erasable key; restore it from a backup"
         )
     return stored[len(_LIVE) :]

@@ -110,6 +110,20 @@ class GenerationRetired(Refused):
         super().__init__(message, code)
 
 
+class NotGranted(Refused):
+    """The client's grant does not allow the request. The message names the missing right."""
+
+    def __init__(self, message: str, code: str = "not_granted") -> None:
+        super().__init__(message, code)
+
+
+class GrantRefused(Refused):
+    """No node accepts the client's grant. The code is ``grant_ended`` or ``grant_invalid``."""
+
+    def __init__(self, message: str, code: str = "grant_ended") -> None:
+        super().__init__(message, code)
+
+
 class UnexpectedKey(Refused):
     """The cluster's key is not the one that an adapter expects. The message names the keys."""
 

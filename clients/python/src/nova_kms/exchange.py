@@ -21,6 +21,8 @@ from .answer import (
 )
 from .channel import Channel, PostQuantum
 from .forms import ChangedRoute, Forms, Outgoing
+from .grants import Grant
+from .held_grant import HeldGrant, pin_of
 from .keys import Keys, attestation_of
 from .network_errors import NoAnswer
 from .pin import require_certificate
@@ -79,11 +81,13 @@ class NodeClient:
         on_latency: Callable[[Node, float], None],
         *,
         post_quantum: PostQuantum,
+        held: HeldGrant | None = None,
     ) -> None:
+        self._held = held
         self._on_latency = on_latency
         self.node = node
         self._cluster_key = cluster_key
-        self._is_certified = False
+        self._certified_by: str | None = None
         self._knows_caller = False
         self._forms = Forms(node, keys)
         self._keys = keys
@@ -97,6 +101,10 @@ class NodeClient:
         self._next_fresh_nonce = 0.0
         self._openings = Slots(1)
 
+    @property
+    def _grant(self) -> Grant | None:
+        return self._held.current if self._held else None
+
     async def ask(self, request: Request) -> Answer:
         """Sends a request, and once more with an attestation if the node asks for one.
 
@@ -109,10 +117,11 @@ class NodeClient:
             return e.refusal
 
     async def _ask_attested(self, request: Request) -> Answer:
-        if self._cluster_key is not None and not self._is_certified:
-            await require_certificate(self._http, self.node, self._cluster_key)
+        pin = pin_of(self._cluster_key, self._held)
+        if pin is not None and pin != self._certified_by:
+            await require_certificate(self._http, self.node, pin)
             # Every node that has certificates also binds its responses.
-            self._is_certified, self._forms.is_native = True, False
+            self._certified_by, self._forms.is_native = pin, False
         if not self._knows_caller and request.changes and (refusal := await self._probe()):
             return refusal
         answer = await self._ask(request)
@@ -189,12 +198,12 @@ class NodeClient:
                     if channel is None:
                         self._node_run = None
         if channel is not None:
-            return await self._send(
-                request, await self._forms.in_channel(request, nonce, channel)
-            ), channel
+            outgoing = await self._forms.in_channel(request, nonce, channel, self._grant)
+            return await self._send(request, outgoing), channel
         if self._post_quantum == "require":
             raise NoChannels(_NO_CHANNELS, may_have_acted=False)
-        return await self._send(request, await self._forms.in_envelope(request, nonce)), None
+        outgoing = await self._forms.in_envelope(request, nonce, self._grant)
+        return await self._send(request, outgoing), None
 
     def _usable_channel(self) -> Channel | None:
         channel = self._channel
@@ -208,7 +217,7 @@ class NodeClient:
 
     async def _open_channel(self, nonce: str) -> Channel | None:
         """Returns a new channel, or None if the node has no route for that."""
-        outgoing, finish = await self._forms.opening(nonce)
+        outgoing, finish = await self._forms.opening(nonce, self._grant)
         answer = await self._read(outgoing, await self._transmit(outgoing))
         if answer.is_unsealed(NOT_FOUND) or answer.is_unsealed(NOT_ALLOWED):
             self._nonces.clear()

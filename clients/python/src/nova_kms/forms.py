@@ -9,13 +9,14 @@ import re
 import time
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from . import eip191
 from .answer import OK
 from .channel import Channel, Opening, Party
 from .envelope import Envelope
+from .grants import Grant
 from .keys import AppKeys, Keys, from_hex
 from .network_errors import NoAnswer
 from .request import Node, Request
@@ -68,10 +69,11 @@ class Forms:
         # A native node's envelopes don't say which request they answer: none counts twice.
         self._opened: OrderedDict[bytes, object] = OrderedDict()
 
-    async def in_envelope(self, request: Request, nonce: str) -> Outgoing:
+    async def in_envelope(self, request: Request, nonce: str, grant: Grant | None) -> Outgoing:
         """Returns the next attempt of ``request`` in the form that every node accepts."""
         now = time.time()
-        signature = await self._keys.sign(f"NovaKMS:AppAuth:{nonce}:{self._node.wallet}:{int(now)}")
+        text = f"NovaKMS:AppAuth:{nonce}:{self._node.wallet}:{int(now)}"
+        signature = await self._sign(text, grant)
         route = request.next_route()
         # A node accepts the body only with these headers, and repeats this in its response.
         bound = _bound(request.method, route, signature)
@@ -80,11 +82,13 @@ class Forms:
             fields = {**request.next_attempt(), "bound": {**bound, "at_ms": int(now * 1000)}}
             body = _body(await self._seal(fields))
         is_signed = functools.partial(self._is_signed, signature)
-        opens = functools.partial(self._open_envelope, bound)
+        opens = functools.partial(self._open_envelope, bound, must_be_bound=bool(grant))
         headers = _headers(signature, nonce, now)
-        return Outgoing(request.method, route, headers, body, is_signed, opens)
+        return _as_holder(Outgoing(request.method, route, headers, body, is_signed, opens), grant)
 
-    async def opening(self, nonce: str) -> tuple[Outgoing, Callable[[Mapping[str, Any]], Channel]]:
+    async def opening(
+        self, nonce: str, grant: Grant | None
+    ) -> tuple[Outgoing, Callable[[Mapping[str, Any]], Channel]]:
         """Returns the request that opens a channel, and the function that takes its response."""
         opening, wallet, now = Opening(), await self._wallet(), time.time()
         bound = {"method": "POST", "route": _CHANNEL_ROUTE, "at_ms": int(now * 1000)}
@@ -92,7 +96,7 @@ class Forms:
         body = _body(envelope)
         digest = hashlib.sha256(body).digest()
         route = f"{_CHANNEL_ROUTE}?digest={digest.hex()}"
-        signature = await self._prove(nonce, now, "POST", route)
+        signature = await self._prove(nonce, now, "POST", route, grant)
         # Every node that has channels binds its responses.
         opens = functools.partial(
             self._open_envelope, _bound("POST", route, signature), must_be_bound=True
@@ -101,9 +105,13 @@ class Forms:
         headers = {**_headers(signature, nonce, now), "x-app-wallet": wallet}
         outgoing = Outgoing("POST", route, headers, body, is_signed, opens, needs_channels=True)
         caller = Party(wallet, envelope.sender)
-        return outgoing, functools.partial(opening.finish, caller, self._node, digest)
+        return _as_holder(outgoing, grant), functools.partial(
+            opening.finish, caller, self._node, digest
+        )
 
-    async def in_channel(self, request: Request, nonce: str, channel: Channel) -> Outgoing:
+    async def in_channel(
+        self, request: Request, nonce: str, channel: Channel, grant: Grant | None = None
+    ) -> Outgoing:
         """Returns the next attempt of ``request`` with nothing but its method and path in plain."""
         now, method = time.time(), request.method if request.has_body else "POST"
         fields = request.next_attempt() if request.has_body else {"route": request.read_route()}
@@ -111,7 +119,7 @@ class Forms:
         body = _json({"in_channel": channel.seal(context, _json(fields))})
         digest = hashlib.sha256(body).hexdigest()
         route = f"{request.path}?digest={digest}&channel={channel.ticket}"
-        signature = await self._prove(nonce, now, method, route)
+        signature = await self._prove(nonce, now, method, route, grant)
         headers = {**_headers(signature, nonce, now), "x-app-wallet": channel.wallet}
 
         async def opens(sealed: Mapping[str, Any], status: int) -> dict[str, Any]:
@@ -121,14 +129,21 @@ class Forms:
             except ValueError:
                 raise NoAnswer("its answer is not sealed for this request in the channel") from None
 
-        return Outgoing(method, route, headers, body, None, opens, needs_channels=True)
+        outgoing = Outgoing(method, route, headers, body, None, opens, needs_channels=True)
+        return _as_holder(outgoing, grant)
 
-    async def _prove(self, nonce: str, now: float, method: str, route: str) -> str:
+    async def _prove(
+        self, nonce: str, now: float, method: str, route: str, grant: Grant | None
+    ) -> str:
         # With any other nonce, a front could make the text a proof of a request that it chose.
         if not _NONCE.fullmatch(nonce):
             raise NoAnswer("its nonce is not Base64", may_have_acted=False)
         text = f"NovaKMS:ChannelAuth:{nonce}:{self._node.wallet}:{int(now)}:{method}:{route}"
-        return await self._keys.sign(text)
+        return await self._sign(text, grant)
+
+    async def _sign(self, text: str, grant: Grant | None) -> str:
+        # A front can remove the grant's header, but no node takes this text for the signer's own.
+        return await self._keys.sign(f"NovaKMS:GrantAuth:{grant.id}:{text}" if grant else text)
 
     async def _wallet(self) -> str:
         """Returns the caller's address. ``Keys`` has no method for it, but a signature shows it."""
@@ -199,6 +214,22 @@ class Forms:
         if self.is_native is False:
             raise NoAnswer("its answer lacks 'bound', which its earlier answers had")
         self.is_native = True
+
+
+def _as_holder(outgoing: Outgoing, grant: Grant | None) -> Outgoing:
+    """Adds any grant to a request, and the check that the response names it."""
+    if grant is None:
+        return outgoing
+
+    async def opens(sealed: Mapping[str, Any], status: int) -> dict[str, Any]:
+        fields = await outgoing.open(sealed, status)
+        bound = fields.get("bound")
+        if not isinstance(bound, dict) or bound.get("grant") != grant.id:
+            raise NoAnswer("its response does not name this client's grant")
+        return fields
+
+    headers = {"x-app-wallet": grant.holder[0], **outgoing.headers, "x-app-grant": grant.token}
+    return replace(outgoing, headers=headers, open=opens)
 
 
 def _bound(method: str, route: str, signature: str) -> dict[str, str]:

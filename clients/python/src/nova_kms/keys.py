@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import os
 from collections.abc import Mapping
 from typing import Protocol
+
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from . import eip191, secp256k1
 from .envelope import Envelope, EnvelopeCipher
@@ -75,6 +79,18 @@ class AppKeys:
             self._envelopes = EnvelopeCipher(from_hex(tee))
         except ValueError, TypeError:
             raise ValueError("tee: the key is not a P-384 private key in DER (PKCS #8)") from None
+
+    @classmethod
+    def generate(cls) -> AppKeys:
+        """Returns new keys that exist only in this process, for the holder of a short grant."""
+        tee = ec.generate_private_key(ec.SECP384R1())
+        der = tee.private_bytes(Encoding.DER, PrivateFormat.PKCS8, NoEncryption())
+        return cls(os.urandom(32), der)
+
+    @property
+    def identity(self) -> dict[str, str]:
+        """The public keys, as in an ``identity.json``."""
+        return {"wallet": self.address, "teePubkey": self.public_key.hex()}
 
     @property
     def address(self) -> str:

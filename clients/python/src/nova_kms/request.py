@@ -19,6 +19,8 @@ from .once import Once
 BATCH = "/kms/batch"
 DATA = "/kms/data"
 SIGN = "/kms/sign"
+ISSUE = "/kms/grants/issue"
+MESSAGE_KEY = "/kms/message-key"
 PROBE_PATH = "nova-kms/version"
 """A path that the client derives only to learn about the node."""
 MAX_IN_FLIGHT = 8
@@ -131,7 +133,7 @@ class Request:
             return Lane.CHANGE
         if self.method == "GET":
             return Lane.OWN_COPY if self.fields.get("consistent") == "false" else Lane.READ
-        return Lane.READ if "usage" in self.fields else Lane.KEY
+        return Lane.READ if self.fields.keys() & {"usage", "erasable_key"} else Lane.KEY
 
     def as_consistent(self) -> Request:
         """Returns this get as one that sees every acknowledged write."""
@@ -147,7 +149,7 @@ class Request:
     def is_local(self, response: Mapping[str, Any]) -> bool:
         """Returns whether it is one operation that a node has carried out without its peers."""
         if self.method == "POST":
-            return not (self.entries or self.changes or "usage" in self.fields)
+            return not self.entries and self.lane is Lane.KEY
         return self.is_plain_get and not response.get("fresh")
 
     def transfer_seconds(self) -> int:
@@ -215,7 +217,9 @@ class Request:
         """Returns what a node has ignored, if anything. Native nodes skip unknown fields."""
         if response.get("policy_hash") != self.policy_hash:
             return "it ignored the key's policy, as a native node does; use other nodes"
-        if response.get("generation", 0) != self.fields.get("generation", 0):
+        is_chosen_by_node = self.path == MESSAGE_KEY and "salt" not in self.fields
+        generation, asked = response.get("generation", 0), self.fields.get("generation", 0)
+        if generation != asked and not (is_chosen_by_node and generation > asked):
             return "it ignored the key's generation, as a native node does; use other nodes"
         if self.fields.get("proof") and not isinstance(response.get("proof"), dict):
             return "it ignored the request for a proof, as a native node does; use other nodes"
@@ -271,6 +275,9 @@ class Deadline:
 
 class Way(Protocol):
     """A way to the cluster."""
+
+    is_holder: bool
+    """Whether the client acts under a grant."""
 
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
         """Returns the answer's fields; None where it is proven that there is no value.

@@ -13,6 +13,7 @@ from .cluster import Cluster, Directory
 from .ethereum import prefixed, read_address
 from .fallback import Fallback
 from .generations import MAX_GENERATION
+from .held_grant import GrantSource, HeldGrant, pin_of
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
 from .proxies import unquoted
 from .registry import Registry
@@ -79,8 +80,23 @@ class Settings:
             )
         return mode
 
-    def check_capsule_mode(self) -> None:
+    def grant(self, given: GrantSource | None) -> HeldGrant | None:
+        """Returns the client's grant, if it has one. An argument overrides the variable."""
+        if given is not None:
+            return HeldGrant(given)
+        if PREFIX + "GRANT_FILE" in self._environment and not self._text("GRANT_FILE"):
+            raise ValueError(
+                f"{PREFIX}GRANT_FILE is empty; to act as this instance's app, unset it"
+            )
+        return self._optional("GRANT_FILE", HeldGrant)
+
+    def check_capsule_mode(self, grant: GrantSource | None = None) -> None:
         """Refuses Capsule mode if the variables ask for something that it lacks."""
+        if self.grant(grant):
+            raise ValueError(
+                f"a grant, as in {PREFIX}GRANT_FILE, needs {PREFIX}VIA=nodes or NovaKms.nodes(), "
+                "because the Capsule runtime calls the nodes as this instance's own app"
+            )
         if self.generation():
             raise ValueError(
                 f"{PREFIX}GENERATION must be 0 in Capsule mode, because the runtime has no other "
@@ -114,13 +130,13 @@ class Settings:
             )
         return Fallback(registry, list(dict.fromkeys(urls)), http, pin)
 
-    def way(self) -> Way:
+    def way(self, grant: GrantSource | None = None) -> Way:
         """Returns the configured way to the cluster."""
         self.pin()  # Reports a malformed pin before a missing setting.
         via = self._required("VIA", str.lower)
         capsule = self._optional("CAPSULE_URL", _url) or CAPSULE_URL
         if via == "capsule":
-            self.check_capsule_mode()
+            self.check_capsule_mode(grant)
             if self._text("FALLBACK_NODES"):
                 raise ValueError(f"{PREFIX}FALLBACK_NODES needs {PREFIX}VIA=nodes and a pin")
             return Capsule(capsule, trusts_absence=bool(self._optional("TRUSTS_ABSENCE", _boolean)))
@@ -135,9 +151,10 @@ class Settings:
             trusts_public=True,
         )
         keys = self._keys(capsule)
-        cluster_key = self.pin(is_required=True)
-        directory = self.with_fallback(registry, http, cluster_key)
-        return Cluster(directory, keys, http, cluster_key, self.post_quantum())
+        held = self.grant(grant)
+        cluster_key = self.pin(is_required=held is None)
+        directory = self.with_fallback(registry, http, pin_of(cluster_key, held))
+        return Cluster(directory, keys, http, cluster_key, self.post_quantum(), held=held)
 
     def _keys(self, capsule: str) -> Keys:
         if self._text("WALLET_KEY_FILE") or self._text("TEE_KEY_FILE"):

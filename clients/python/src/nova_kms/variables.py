@@ -21,6 +21,7 @@ _KNOWN = tuple(
         "DEADLINE",
         "FALLBACK_NODES",
         "GENERATION",
+        "GRANT_FILE",
         "KMS_APP_ID",
         "OLDER_NODES",
         "POST_QUANTUM",

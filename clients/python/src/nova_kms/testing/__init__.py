@@ -10,6 +10,7 @@ from ..client import AsyncNovaKms, secret_key
 from ..errors import NovaKmsError, Undecided
 from ..ethereum import WORD_BYTES, read_bytes, to_hex
 from ..generations import MAX_GENERATION, check_generation
+from ..grants import Grant
 from ..operations import seconds
 from ..policy import PolicyLike, as_policy
 from .node import FakeNode, Fault
@@ -59,6 +60,10 @@ class _Controls:
         """Refuses to derive or sign below a generation, as ``key min-generation`` does."""
         self._node.set_min_generation(check_generation("generation", generation))
 
+    def revoke_grant(self, name: str) -> None:
+        """Ends all grants of this name so far, as ``grant revoke`` does."""
+        self._node.grants.revoke(name)
+
     def advance(self, span: timedelta | float) -> None:
         """Moves the fake's clock, which otherwise stands still. TTLs and policies use it."""
         self._node.store.now_ms += round(seconds("span", span) * 1000)
@@ -96,6 +101,10 @@ class FakeKms(NovaKms, _Controls):
         self._node = _node(seed, app_id, now)
         super().__init__(AsyncNovaKms(self._node))
 
+    def holding(self, grant: Grant) -> NovaKms:
+        """Returns the client of the holder of a grant that this fake has issued."""
+        return NovaKms(AsyncNovaKms(self._node.holding(grant.token)))
+
 
 class AsyncFakeKms(AsyncNovaKms, _Controls):
     """:class:`FakeKms` for asyncio."""
@@ -106,3 +115,7 @@ class AsyncFakeKms(AsyncNovaKms, _Controls):
         """As :class:`FakeKms`."""
         self._node = _node(seed, app_id, now)
         super().__init__(self._node)
+
+    def holding(self, grant: Grant) -> AsyncNovaKms:
+        """As :meth:`FakeKms.holding`."""
+        return AsyncNovaKms(self._node.holding(grant.token))

@@ -3,16 +3,22 @@
 from __future__ import annotations
 
 import base64
+import copy
+import os
 import threading
 import time
 from collections import deque
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from ..encryption import is_secret_with_policy
-from ..errors import Conflict, NovaKmsError, Refused
+from ..client import SECRETS
+from ..encryption import DataKey, Header, is_secret_with_policy
+from ..erasable import PREFIX, seed_of
+from ..errors import Conflict, NotGranted, NovaKmsError, Refused
+from ..operations import Derive, Get, derived_key
 from ..policy import Policy
-from ..request import BATCH, DATA, Deadline, NoBatches, Request
+from ..request import BATCH, DATA, ISSUE, MESSAGE_KEY, Deadline, NoBatches, Request
+from .grants import Grants
 from .keyring import Keyring
 from .locks import Locks
 from .rules import Caller, check_supported
@@ -29,13 +35,17 @@ class Fault(NamedTuple):
 
 
 class FakeNode:
-    """A way to a cluster that exists only in this object."""
+    """A way to a cluster that exists only in this object. A copy shares the cluster."""
+
+    is_holder = False
+    token = ""
 
     def __init__(self, master_secret: bytes, app_id: int, now: float | None) -> None:
         self.store = Store(int((time.time() if now is None else now) * 1000))
         self.caller = Caller(1, 1, "0x" + "00" * 32)
         self.faults: deque[Fault] = deque()
         self.locks = Locks()
+        self.grants = Grants(app_id)
         self._keyring = Keyring(master_secret, app_id)
         self._lock = threading.Lock()
 
@@ -48,6 +58,12 @@ class FakeNode:
             if is_secret_with_policy(present) and not is_secret_with_policy(value):
                 raise Conflict("the secret has a policy: set it with 'policy', or delete it first")
             self.store.write({"key": key, "value": base64.b64encode(value).decode()})
+
+    def holding(self, token: str) -> FakeNode:
+        """Returns a way to this cluster for the holder of a grant."""
+        holder = copy.copy(self)
+        holder.is_holder, holder.token = True, token
+        return holder
 
     def rotate(self) -> int:
         """Adds a generation and returns its number."""
@@ -69,7 +85,7 @@ class FakeNode:
             if fault is not None and not fault.after_effect:
                 raise fault.error
             try:
-                response = self._perform(request.method, request.path, request.fields)
+                response = self._as_holder(request) if self.is_holder else self._perform(request)
             except ValueError as e:
                 raise Refused(str(e), "bad_request") from None
             if fault is not None:
@@ -79,11 +95,42 @@ class FakeNode:
     async def close(self) -> None:
         pass
 
-    def _perform(self, method: str, path: str, fields: Mapping[str, Any]) -> dict[str, Any] | None:
+    def _as_holder(self, request: Request) -> dict[str, Any] | None:
+        rights = self.grants.rights(self.token, self.store.now_ms // 1000)
+        if request.is_list:
+            return self.store.page(request.fields, rights.can_get)
+        rights.check(request)
+        if request.path == MESSAGE_KEY:
+            return self._message_key(request.fields)
+        response = self._perform(request)
+        is_secret = request.method == "GET" and request.fields["key"].startswith(SECRETS)
+        if is_secret and response and is_secret_with_policy(base64.b64decode(response["value"])):
+            raise NotGranted("no grant allows a secret that has a policy")
+        return response
+
+    def _message_key(self, fields: Mapping[str, Any]) -> dict[str, Any]:
+        name, latest = fields.get("erasable_key"), self._keyring.generations(fields)
+        header = Header(2, latest["latest_generation"], os.urandom(32), name)
+        if "salt" in fields:
+            header = Header(2, fields["generation"], bytes.fromhex(fields["salt"]), name)
+        derive = Derive(header.path, policy=fields.get("policy"), generation=header.generation)
+        response = self._perform(derive.request()) or {}
+        seed = (
+            b"" if name is None else seed_of(name, Get(name).result(self.store.get(PREFIX + name)))
+        )
+        key = base64.b64encode(DataKey.of(derived_key(response) + seed, header)).decode()
+        return {**response, "key": key, "salt": header.salt.hex()}
+
+    def _perform(self, request: Request) -> dict[str, Any] | None:
+        method, path, fields = request.method, request.path, request.fields
+        if path == ISSUE:
+            return self.grants.issue(fields, self.store.now_ms // 1000)
         if "key" in fields and not 1 <= len(fields["key"].encode()) <= _MAX_KEY_BYTES:
             raise ValueError(f"'key' must have 1 to {_MAX_KEY_BYTES} bytes")
-        if path == DATA and method == "GET":
-            return self.store.get(fields["key"]) if "key" in fields else self.store.page(fields)
+        if request.is_list:
+            return self.store.page(fields, lambda _: True)
+        if method == "GET":
+            return self.store.get(fields["key"])
         if path == DATA:
             return self.store.write(fields)
         if path != "/kms/public-key" or fields.get("usage"):

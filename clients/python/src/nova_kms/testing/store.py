@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import itertools
 import math
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 from ..errors import Conflict, Expired, Refused
@@ -44,11 +44,13 @@ class Store:
         record = self._live(key)
         return None if record is None else record._asdict()
 
-    def page(self, query: Mapping[str, Any]) -> dict[str, Any]:
-        """Returns one page of keys."""
+    def page(self, query: Mapping[str, Any], is_visible: Callable[[str], bool]) -> dict[str, Any]:
+        """Returns one page of the keys that the caller may see."""
         prefix, after, limit = query["prefix"], query.get("after", ""), query["limit"]
         keys = sorted(
-            k for k in self._records if k.startswith(prefix) and k > after and self._live(k)
+            k
+            for k in filter(is_visible, self._records)
+            if k.startswith(prefix) and k > after and self._live(k)
         )
         following = keys[limit - 1] if len(keys) > limit else None
         return {"keys": keys[:limit], "prefix": prefix, "next": following, "complete": True}
