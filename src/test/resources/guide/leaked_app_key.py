@@ -18,12 +18,14 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from nova_kms import (
+    AppKeys,
     Derive,
     InvalidCiphertext,
     KeyErased,
     KeyMissing,
     NovaKms,
     Refused,
+    Registry,
     eip191,
 )
 from nova_kms.encryption import Header, seal, unseal
@@ -34,6 +36,7 @@ SECRETS = "nova-kms/secrets/"
 VALUES = {key: b"genuine" for key in ("payee", "limit", "untouched", "wallet/eth/app/x")}
 # The audit log cuts the second name within a surrogate pair. The third would block a restore.
 PLANTED = ["new", "x" + "\U0001f511" * 200, "nova-kms/restored/before-leak/payee"]
+BY_HOLDER = "granted"
 RULE = {"chain_id": 1, "to": ["0x" + "11" * 20], "max_value": 1, "max_fee": 1, "charge": ["b"]}
 POLICY = {
     "policy": 1,
@@ -80,6 +83,7 @@ class Thief:
         self.values: dict[str, bytes] = {}
         self.signatures: list[str] = []
         self.chosen = Header.new(memoryview(b""), b"")
+        self.holder: Any = None
 
     def read(self, headers: list[Header]) -> None:
         """Fetches all values, the keys of these messages, and the keys that are easy to guess."""
@@ -113,6 +117,15 @@ class Thief:
         kms.erase_key("stays")
         kms.create_erasable_key("planted")
         kms.put(SEEDS + "leaves", self.values[SEEDS + "leaves"])
+
+    def write_as_holder(self) -> None:
+        """Grants itself a way in, whose events name another wallet."""
+        keys, names = AppKeys.generate(), ("REGISTRY", "KMS_APP_ID", "RPC_URL", "CA_FILE")
+        address, app_id, url, ca = (os.environ["NOVA_KMS_CLIENT_" + name] for name in names)
+        grant = self.kms.issue_grant("way-in", keys.identity, ["read:*", "write:*"], 86400)
+        registry = Registry(address, int(app_id), url)
+        self.holder = NovaKms.nodes(registry, keys, ca=ca, grant=grant, timeout=120)
+        self.holder.put(BY_HOLDER, b"thief")
 
     def unused_calls(self) -> set[str]:
         """Returns the client's methods that reach a node and that the thief has not called."""
@@ -173,6 +186,7 @@ class Leak:
         self.app.put("untouched", b"later")
         self.thief.sign()
         self.thief.write(self.names["leaked"])
+        self.thief.write_as_holder()
         assert not self.thief.unused_calls(), self.thief.unused_calls()
 
     def abilities(self) -> list[str]:
@@ -206,15 +220,16 @@ class Leak:
 
     def _with_values(self) -> dict[str, bool]:
         app, stolen = self.app, self.thief.values
+        clients = self.thief.kms, self.thief.holder
         values = app.get_many(app.keys(include_reserved=True))
         secrets = [value for key, value in values.items() if key.startswith(SECRETS)]
         changed = [key for key in VALUES if values.get(key) not in (b"genuine", b"later")]
-        planted = values.keys() & {*PLANTED, SEEDS + "planted"}
+        planted = values.keys() & {*PLANTED, BY_HOLDER, SEEDS + "planted"}
         usable = [
             n for n, data in self.erasable.items() if works(app.decrypt, data, erasable_key=n)
         ]
         return {
-            "Call the nodes as the app": works(self.thief.kms.get, "payee"),
+            "Call the nodes as the app": any(works(kms.get, "payee") for kms in clients),
             "Have the app use planted values, or miss deleted ones": bool(changed or planted),
             "Keep an erasable key erased, or an erased one usable": usable != ["stays"],
             "Know or have chosen the app's current secrets": secrets != [b"new"],
