@@ -248,6 +248,7 @@ public final class DeltaPush {
    */
   void stored(Map<PendingWrite, DataRecord> records) {
     locked(
+        records::keySet,
         () -> {
           records.forEach(PendingWrite::stored);
           pushNow();
@@ -258,6 +259,7 @@ public final class DeltaPush {
   /** Pushes what is pending to every peer at once, and returns. */
   public void pushSoon() {
     locked(
+        List::of,
         () -> {
           pushNow();
           return null;
@@ -539,19 +541,26 @@ public final class DeltaPush {
         && writes.isAmong(batch.changes());
   }
 
+  private <T> T locked(Supplier<T> work) {
+    return locked(writes::all, work);
+  }
+
   /**
    * Does {@code work} under the lock, answers writes, and tells the feed what all peers have
    * acknowledged. Sends the batches that {@code work} started, and tells of deliveries that ended,
    * after the lock is released.
+   *
+   * @param affected the writes that {@code work} can complete. A request must not look at all of
+   *     them, because hundreds of requests would then keep the lock from the tick and the pushes
    */
-  private <T> T locked(Supplier<T> work) {
+  private <T> T locked(Supplier<Collection<PendingWrite>> affected, Supplier<T> work) {
     T result;
     List<Started> unsent;
     List<Runnable> unreported;
     List<Runnable> unchecked;
     synchronized (this) {
       result = work.get();
-      replicators.settle(writes);
+      replicators.settle(affected.get());
       // Before the first push the peers are not known.
       feed.acknowledged(signer == null ? ChangeFeed.UNKNOWN : replicators.acknowledgedTo());
       feed.replicated(

@@ -7,6 +7,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
+import io.novakms.quorum.Incarnations;
 import io.novakms.store.ChangeFeed;
 import java.time.Duration;
 import java.util.Collection;
@@ -114,7 +115,7 @@ final class PeerReplicators {
   }
 
   /** Completes those of {@code writes} that enough members hold by now. */
-  void settle(PendingWrites writes) {
+  void settle(Collection<PendingWrite> writes) {
     if (members == null || writes.isEmpty()) {
       return;
     }
@@ -124,7 +125,8 @@ final class PeerReplicators {
     Majority known = new Majority(1 + members.peers().size() + Math.toIntExact(unknown));
     long legacy = all().stream().filter(peer -> !peer.isAskable()).count();
     Majority askable = new Majority(known.members() - Math.toIntExact(legacy));
-    writes.settle(tools.context().catchUp().own().known(), known, askable, this::memory);
+    Incarnations incarnations = tools.context().catchUp().own().known();
+    writes.forEach(write -> write.settle(incarnations, known, askable, this::memory));
   }
 
   /**

@@ -160,7 +160,7 @@ final class PendingWrite {
    */
   void settle(
       Incarnations known, Majority members, Majority askable, ToIntFunction<Wallet> memories) {
-    if (!isStored) {
+    if (!isStored || result.isDone()) {
       return;
     }
     List<IncarnationView> held =

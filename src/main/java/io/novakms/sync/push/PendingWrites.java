@@ -2,10 +2,7 @@ package io.novakms.sync.push;
 
 import io.novakms.message.RecordKey;
 import io.novakms.message.UncountedWrites;
-import io.novakms.model.Majority;
-import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
-import io.novakms.quorum.Incarnations;
 import io.novakms.store.Change;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToIntFunction;
 
 /** The writes that wait to be answered. Not thread-safe: {@link DeltaPush} guards it. */
 final class PendingWrites {
@@ -87,10 +83,8 @@ final class PendingWrites {
     writes.keySet().forEach(PendingWrite::endClaimed);
   }
 
-  /** Completes those that enough members hold; see {@link PendingWrite#settle}. */
-  void settle(
-      Incarnations known, Majority members, Majority askable, ToIntFunction<Wallet> memories) {
-    writes.keySet().forEach(write -> write.settle(known, members, askable, memories));
+  Collection<PendingWrite> all() {
+    return writes.keySet();
   }
 
   /** Ends the waiting for all of them. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,15 @@ class PendingWritesTest {
 
     assertThat(write.result()).isNotDone();
     assertThat(a.push.holders(write)).startsWith("1 of the 2");
+  }
+
+  /** This takes many minutes if each new write looks at all that wait. */
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void costOfAWriteDoesNotGrowWithTheWritesThatWait() {
+    for (int i = 0; i < 30_000; i++) {
+      assertThat(write("k" + i % 10, WriteConcern.MAJORITY).result()).isNotDone();
+    }
   }
 
   @Test
