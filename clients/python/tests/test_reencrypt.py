@@ -54,15 +54,25 @@ def test_current_ciphertext_is_returned_without_fetching_its_key() -> None:
 
 def test_old_ciphertext_takes_one_request_for_each_of_its_keys() -> None:
     kms = FakeKms()
-    old = kms.encrypt(b"data")
-    kms.rotate()
-    kms.reencrypt(old)
-    kms.rotate()
+    old = kms.encrypt(b"data", generation=0)
 
-    with mock.patch.object(kms._node, "ask", wraps=kms._node.ask) as ask:
-        new = kms.reencrypt(old)
+    for latest in (1, 2):
+        kms.rotate()
+        with mock.patch.object(kms._node, "ask", wraps=kms._node.ask) as ask:
+            new = kms.reencrypt(old)
 
-    assert (ciphertext_generation(new), ask.call_count) == (2, 2)
+        assert (ciphertext_generation(new), ask.call_count) == (latest, 2)
+
+
+@pytest.mark.parametrize("is_locked", [False, True])
+def test_new_client_returns_a_current_ciphertext(is_locked: bool) -> None:
+    kms = FakeKms()
+    kms.rotate()
+    current = kms.encrypt(b"data", generation=1)
+    if is_locked:
+        kms.disable_key("nova-kms/encrypt/v2")
+
+    assert kms.reencrypt(current) == current
 
 
 def test_format_1_of_the_latest_generation_is_not_current() -> None:

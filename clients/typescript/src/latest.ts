@@ -19,6 +19,11 @@ export class LatestKeys {
     this.#way = way;
   }
 
+  /** Returns whether no node has reported the latest generation recently. */
+  isStale(): boolean {
+    return performance.now() - this.#reportedAt > MAX_IDLE_MS;
+  }
+
   /** Asks for the latest generation, with a path that nodes never lock or count. */
   async ask(deadline: Deadline): Promise<number> {
     const request = op.derive(PROBE_PATH, { generation: this.#highest }).request();
@@ -35,7 +40,7 @@ export class LatestKeys {
     fetchKeys: (generation: number) => Promise<T[]>,
     deadline: Deadline,
   ): Promise<T[]> {
-    if (performance.now() - this.#reportedAt > MAX_IDLE_MS) await this.ask(deadline);
+    if (this.isStale()) await this.ask(deadline);
     for (;;) {
       const generation = this.#highest;
       try {

@@ -127,12 +127,20 @@ export class MessageCipher {
     const deadline = this.newDeadline();
     const valid = renewals.filter((one) => 'associatedData' in one);
     const used = valid.flatMap(({ unchanged, message }) => (unchanged ? message.generation : []));
-    const target = chosen ?? (await this.latest.above(used, deadline));
+    // The response with a single row's key names the latest generation, which saves asking for it.
+    const isEarly = chosen === undefined && renewals.length === 1 && this.latest.isStale();
+    const single = isEarly ? valid[0]?.message : undefined;
+    const early = single && (await this.#fetch([single], deadline));
+    const report = single && early?.(single);
+    const target =
+      report && 'key' in report
+        ? this.latest.note([report.response])
+        : (chosen ?? (await this.latest.above(used, deadline)));
     // A generation beyond the latest may be damage, which only decryption shows.
     const isCurrent = ({ unchanged, message: { generation } }: Renewal) =>
       unchanged && (chosen === undefined ? generation === target : generation >= target);
     const old = valid.filter((one) => !isCurrent(one));
-    const keyOf = await this.#fetch(old.map(({ message }) => message), deadline);
+    const keyOf = early ?? (await this.#fetch(old.map(({ message }) => message), deadline));
     const oldKeys = old.map(({ message }) => keyOf(message)).filter((one) => 'key' in one);
     if (chosen === undefined) this.latest.note(oldKeys.map(({ response }) => response));
     const opened = old.map(({ message }) => this.#open(message, keyOf(message)));

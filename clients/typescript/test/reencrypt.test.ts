@@ -45,13 +45,27 @@ test('a current ciphertext is copied at once, and its key is not fetched', async
 
 test('an old ciphertext takes one request for each of its keys', async (t) => {
   const kms = new FakeKms();
-  const old = await kms.encrypt('data');
-  kms.rotate();
-  await kms.reencrypt(old);
-  kms.rotate();
+  const old = await kms.encrypt('data', { generation: 0 });
   const ask = t.mock.method(FakeNode.prototype, 'ask');
 
-  assert.deepEqual([ciphertextGeneration(await kms.reencrypt(old)), ask.mock.callCount()], [2, 2]);
+  for (const latest of [1, 2]) {
+    kms.rotate();
+    ask.mock.resetCalls();
+    const moved = await kms.reencrypt(old);
+
+    assert.deepEqual([ciphertextGeneration(moved), ask.mock.callCount()], [latest, 2]);
+  }
+});
+
+test('a new client copies a current ciphertext, also under a lock', async () => {
+  for (const isLocked of [false, true]) {
+    const kms = new FakeKms();
+    kms.rotate();
+    const current = await kms.encrypt('data', { generation: 1 });
+    if (isLocked) kms.disableKey('nova-kms/encrypt/v2');
+
+    assert.deepEqual(await kms.reencrypt(current), current);
+  }
 });
 
 test('format 1 of the latest generation is not current', async () => {

@@ -25,6 +25,10 @@ class LatestKeys:
         self._reported = {0}
         self._reported_at = -math.inf
 
+    def is_stale(self) -> bool:
+        """Returns whether no node has reported the latest generation recently."""
+        return monotonic() - self._reported_at > _MAX_IDLE_SECONDS
+
     async def ask(self, deadline: Deadline) -> int:
         """Asks for the latest generation, with a path that nodes never lock or count."""
         probe = Derive(PROBE_PATH, generation=self._highest())
@@ -39,7 +43,7 @@ class LatestKeys:
         self, fetch: Callable[[int], Awaitable[list[Response]]], deadline: Deadline
     ) -> list[Response]:
         """Returns the responses for the latest generation. Only a rotation costs a second fetch."""
-        if monotonic() - self._reported_at > _MAX_IDLE_SECONDS:
+        if self.is_stale():
             await self.ask(deadline)
         while True:
             generation = self._highest()

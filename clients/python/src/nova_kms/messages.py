@@ -112,10 +112,17 @@ class MessageCipher:
     ) -> list[RowResult]:
         """Moves each ciphertext to ``generation``, or else to the latest, unless it is there."""
         deadline = self._new_deadline()
+        early: list[Any] = []
         if generation is None:
-            headers = (message.header for message in messages if isinstance(message, Message))
-            used = (header.generation for header in headers if header.format != 1)
-            latest = await self._latest.above(used, deadline)
+            headers = [message.header for message in messages if isinstance(message, Message)]
+            if len(messages) == 1 and self._latest.is_stale():
+                # The response with the key names the latest generation, which saves asking for it.
+                early = await self._fetch(headers, deadline)
+            if early and not isinstance(early[0], Exception):
+                latest = self._latest.note(early)
+            else:
+                used = (header.generation for header in headers if header.format != 1)
+                latest = await self._latest.above(used, deadline)
             # A generation beyond the latest may be damage, which only decryption shows.
             current = range(latest, latest + 1)
         else:
@@ -129,7 +136,8 @@ class MessageCipher:
                 results[index] = bytes(message.data)
             else:
                 old[index] = message
-        responses = await self._fetch([message.header for message in old.values()], deadline)
+        needed = [message.header for message in old.values()]
+        responses = early if early and needed else await self._fetch(needed, deadline)
         if generation is None:
             self._latest.note(r for r in responses if not isinstance(r, Exception))
         for (index, message), response in zip(old.items(), responses, strict=True):

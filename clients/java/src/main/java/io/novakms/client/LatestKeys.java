@@ -28,6 +28,11 @@ final class LatestKeys {
     this.maxIdle = maxIdle;
   }
 
+  /** Returns whether no node has reported the latest generation recently. */
+  boolean isStale() {
+    return nextQuestion.hasPassed();
+  }
+
   /** Asks for the latest generation, with a path that nodes never lock or count. */
   int ask(Deadline end) {
     Operation<byte[]> probe = Operation.derive(NodeClient.PROBE_PATH);
@@ -42,7 +47,7 @@ final class LatestKeys {
 
   /** Fetches once, and once more if there turns out to be a newer generation. */
   <T> T derive(IntFunction<T> ofGeneration, Function<T, List<Outcome>> responses, Deadline end) {
-    if (nextQuestion.hasPassed()) {
+    if (isStale()) {
       ask(end);
     }
     while (true) {

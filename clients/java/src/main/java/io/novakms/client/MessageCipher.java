@@ -89,7 +89,15 @@ final class MessageCipher {
         rows.stream()
             .filter(row -> isWithin(row, 0, Generations.MAX))
             .mapToInt(row -> Ciphertexts.generation(row.data()));
-    int target = chosen.orElseGet(() -> latest.above(generations, end));
+    // The response with a single row's key names the latest generation, which saves asking for it.
+    Optional<Page> early =
+        chosen.isEmpty() && rows.size() == 1 && latest.isStale()
+            ? Optional.of(fetchOldKeys(rows, minGeneration, end))
+            : Optional.empty();
+    List<Outcome> reports = early.map(Page::successes).orElse(List.of());
+    int target =
+        chosen.orElseGet(
+            () -> reports.isEmpty() ? latest.above(generations, end) : latest.note(reports));
     // A generation beyond the latest may be damage, which only decryption shows.
     int newest = chosen.isPresent() ? Generations.MAX : target;
     List<Supplier<byte[]>> outputs = new ArrayList<>();
@@ -100,7 +108,8 @@ final class MessageCipher {
       }
       outputs.add(() -> row.data().clone());
     }
-    Page oldKeys = fetchOldKeys(List.copyOf(old.values()), minGeneration, end);
+    Page oldKeys =
+        early.orElseGet(() -> fetchOldKeys(List.copyOf(old.values()), minGeneration, end));
     latest.note(oldKeys.successes());
     Iterator<Supplier<byte[]>> opened = oldKeys.outputs.iterator();
     Map<Integer, Row> plain = new LinkedHashMap<>();

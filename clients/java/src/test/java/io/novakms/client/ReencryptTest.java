@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Ciphertexts move to the latest generation. */
@@ -62,14 +64,27 @@ class ReencryptTest {
               return cluster.ask(request, deadline);
             },
             NovaKms.DEADLINE);
-    byte[] old = counted.encrypt(DATA);
-    cluster.rotate();
-    counted.reencrypt(old, NONE);
-    cluster.rotate();
-    paths.clear();
+    byte[] old = counted.inGeneration(0).encrypt(DATA);
 
-    assertThat(Ciphertexts.generation(counted.reencrypt(old, NONE))).isEqualTo(2);
-    assertThat(paths).hasSize(2).doesNotContain(NodeClient.PROBE_PATH);
+    for (int latest = 1; latest <= 2; latest++) {
+      cluster.rotate();
+      paths.clear();
+
+      assertThat(Ciphertexts.generation(counted.reencrypt(old, NONE))).isEqualTo(latest);
+      assertThat(paths).hasSize(2).doesNotContain(NodeClient.PROBE_PATH);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newClientCopiesACurrentCiphertext(boolean isLocked) {
+    kms.rotate();
+    byte[] current = kms.inGeneration(1).encrypt(DATA);
+    if (isLocked) {
+      kms.disableKey("nova-kms/encrypt/v2");
+    }
+
+    assertThat(kms.reencrypt(current, NONE)).isEqualTo(current);
   }
 
   @Test
