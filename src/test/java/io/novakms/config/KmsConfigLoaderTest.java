@@ -118,7 +118,7 @@ class KmsConfigLoaderTest {
                 Duration.ofSeconds(120),
                 4096,
                 120,
-                30,
+                120,
                 600,
                 List.of(),
                 false,

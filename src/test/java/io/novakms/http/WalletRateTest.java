@@ -38,8 +38,8 @@ class WalletRateTest extends ServedApp {
     }
 
     // Callers that prove nothing have the same limits as if the app were not there.
-    assertThat(IntStream.range(0, 35).filter(i -> http.send("GET", "/nonce").status() == 200))
-        .hasSize(30);
+    assertThat(IntStream.range(0, 125).filter(i -> http.send("GET", "/nonce").status() == 200))
+        .hasSize(120);
     assertThat(IntStream.range(0, 125).filter(i -> http.send("GET", DATA).status() == 403))
         .hasSize(120);
   }
@@ -81,8 +81,8 @@ class WalletRateTest extends ServedApp {
       assertRefused(unregistered.get(DATA), 403, "forbidden");
     }
 
-    assertThat(IntStream.range(0, 35).filter(i -> http.send("GET", "/nonce").status() == 200))
-        .hasSize(30);
+    assertThat(IntStream.range(0, 125).filter(i -> http.send("GET", "/nonce").status() == 200))
+        .hasSize(120);
   }
 
   @Test

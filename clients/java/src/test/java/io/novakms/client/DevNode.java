@@ -27,7 +27,7 @@ final class DevNode implements AutoCloseable {
   DevNode(String... options) throws IOException {
     List<String> command = command("dev", "--port", "0", "--json", "--exit-with-stdin");
     // The command lifts this limit, but bursts must work with production's.
-    command.addAll(List.of("--set", "NONCE_RATE_LIMIT_PER_MINUTE=30"));
+    command.addAll(List.of("--set", "NONCE_RATE_LIMIT_PER_MINUTE=120"));
     command.addAll(List.of(options));
     Path log = Files.createDirectories(Path.of("target")).resolve("nova-kms-dev.log");
     process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
