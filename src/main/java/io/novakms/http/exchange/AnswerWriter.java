@@ -1,11 +1,13 @@
 package io.novakms.http.exchange;
 
+import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Scheduler;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,6 +21,8 @@ import java.util.function.BooleanSupplier;
  * connection.
  */
 final class AnswerWriter extends ExchangeListener implements WriteListener {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.http");
+
   private final AsyncContext async;
   private final ServletOutputStream out;
   private final Runnable late;
@@ -119,9 +123,20 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
     try {
       out.setWriteListener(this);
     } catch (RuntimeException e) {
-      // The connection has ended meanwhile.
-      cut();
+      fail(e);
     }
+  }
+
+  /**
+   * Ends the connection because the server has refused the response. Servers also do that if the
+   * client has just left, so the log gets no stack trace, with which anyone could fill it.
+   */
+  void fail(RuntimeException cause) {
+    LOG.log(
+        mayContinue() ? Level.INFO : Level.DEBUG,
+        "a response could not be sent, so its connection is closed: {0}",
+        cause.toString());
+    cut();
   }
 
   @Override

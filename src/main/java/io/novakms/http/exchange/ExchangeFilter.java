@@ -306,7 +306,7 @@ public class ExchangeFilter extends HttpFilter {
         captured.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
       } else {
         logFault(request, e);
-        locks.get().note(e);
+        locks.get().note(e, threads::running);
         captured.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
       }
     }
@@ -315,7 +315,7 @@ public class ExchangeFilter extends HttpFilter {
 
   private void noteFault(HttpServletRequest request) {
     if (request.getAttribute(FaultMapper.FAULT) instanceof Throwable fault) {
-      locks.get().note(fault);
+      locks.get().note(fault, threads::running);
     }
   }
 
@@ -358,7 +358,7 @@ public class ExchangeFilter extends HttpFilter {
       to.writer().resume(() -> to.send(result, answer, isDelayed));
     } catch (RuntimeException | Error e) {
       LOG.log(Level.ERROR, "a request failed", e);
-      locks.get().note(e);
+      locks.get().note(e, threads::running);
       to.writer().cut();
     } finally {
       exchange.releaseMemory();

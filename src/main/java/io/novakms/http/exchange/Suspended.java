@@ -22,8 +22,7 @@ record Suspended(
       ResponseWriter.writeHead(head, response);
       unsent = new UnsentAnswer(body.sized(request, response), exchange.body().isLeftUnread());
     } catch (RuntimeException e) {
-      // The connection has ended meanwhile.
-      writer.cut();
+      writer.fail(e);
       return;
     }
     if (isDelayed) {

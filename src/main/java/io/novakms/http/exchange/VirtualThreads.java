@@ -5,6 +5,9 @@ import io.novakms.diagnostics.LogContext;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +28,7 @@ final class VirtualThreads {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
 
   private final Semaphore starting = new Semaphore(MAX_STARTING, true);
+  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private final ThreadFactory threads;
   private final Duration maxWait;
 
@@ -73,11 +77,21 @@ final class VirtualThreads {
         threads.newThread(
             () -> {
               starting.release();
-              task.run();
+              running.add(Thread.currentThread());
+              try {
+                task.run();
+              } finally {
+                running.remove(Thread.currentThread());
+              }
             });
     // Libraries find the server's services through it.
     thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
     thread.start();
+  }
+
+  /** Returns the threads whose tasks have begun and not ended. Java has no list of them. */
+  List<Thread> running() {
+    return List.copyOf(running);
   }
 
   private boolean awaitRoom() {

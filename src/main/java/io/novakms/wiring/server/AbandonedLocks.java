@@ -1,14 +1,16 @@
 package io.novakms.wiring.server;
 
-import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Locks of this process that threads wait for as if they were never released. For one thread at a
@@ -33,41 +35,52 @@ final class AbandonedLocks {
   }
 
   /** One wait of a thread: it is over where the thread waited once more since. */
-  private record Wait(long thread, long number, int lock) {}
+  private record Wait(long thread, String name, long number, String lockClass, int lock) {}
 
   /**
    * Looks at the threads.
    *
    * @param now a monotonic time in nanoseconds
+   * @param requests virtual threads. Java does not count their waits, but each serves one request
    * @return the name of a thread that has waited for one lock for {@link #FOR_EVER}, as far as
    *     former calls saw it
    */
-  Optional<String> threadThatWaits(long now) {
-    Map<Wait, Long> waiting = new HashMap<>();
-    Optional<String> longest = Optional.empty();
-    for (ThreadInfo thread : threads.getThreadInfo(watched.get())) {
-      if (isForLock(thread)) {
-        Wait wait =
-            new Wait(
-                thread.getThreadId(),
-                thread.getWaitedCount(),
-                thread.getLockInfo().getIdentityHashCode());
-        long since = waits.getOrDefault(wait, now);
-        waiting.put(wait, since);
-        if (now - since >= FOR_EVER.toNanos()) {
-          longest = Optional.of(thread.getThreadName());
-        }
-      }
-    }
-    waits = waiting;
-    return longest;
+  Optional<String> threadThatWaits(long now, List<Thread> requests) {
+    Map<Wait, Long> former = waits;
+    waits =
+        Stream.concat(
+                Stream.of(threads.getThreadInfo(watched.get())).flatMap(AbandonedLocks::waitOf),
+                requests.stream().flatMap(AbandonedLocks::waitOf))
+            .filter(wait -> wait.lockClass().startsWith(LOCKS))
+            .collect(Collectors.toMap(wait -> wait, wait -> former.getOrDefault(wait, now)));
+    return waits.keySet().stream()
+        .filter(wait -> now - waits.get(wait) >= FOR_EVER.toNanos())
+        .map(Wait::name)
+        .findAny();
   }
 
-  private static boolean isForLock(ThreadInfo thread) {
-    return Optional.ofNullable(thread)
-        .map(ThreadInfo::getLockInfo)
-        .map(LockInfo::getClassName)
-        .filter(name -> name.startsWith(LOCKS))
-        .isPresent();
+  /** Takes null for a thread that has ended. */
+  private static Stream<Wait> waitOf(ThreadInfo thread) {
+    return Stream.ofNullable(thread == null ? null : thread.getLockInfo())
+        .map(
+            lock ->
+                new Wait(
+                    thread.getThreadId(),
+                    thread.getThreadName(),
+                    thread.getWaitedCount(),
+                    lock.getClassName(),
+                    lock.getIdentityHashCode()));
+  }
+
+  private static Stream<Wait> waitOf(Thread thread) {
+    return Stream.ofNullable(LockSupport.getBlocker(thread))
+        .map(
+            lock ->
+                new Wait(
+                    thread.threadId(),
+                    thread.getName(),
+                    0,
+                    lock.getClass().getName(),
+                    System.identityHashCode(lock)));
   }
 }

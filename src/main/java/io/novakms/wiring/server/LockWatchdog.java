@@ -16,9 +16,11 @@ import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Has a process started again in which an error of the Java machine, such as a stack that
@@ -66,30 +68,34 @@ public class LockWatchdog {
     this.end = end;
   }
 
-  /** Is notified of what ended a request. Looks at locks from the first error of the machine on. */
-  public void note(Throwable thrown) {
+  /**
+   * Is notified of what ended a request. Looks at locks from the first error of the machine on.
+   *
+   * @param requests lists the virtual threads of the requests in progress
+   */
+  public void note(Throwable thrown, Supplier<List<Thread>> requests) {
     if (isOfTheMachine(thrown) && watches.compareAndSet(false, true)) {
       LOG.log(
           Level.WARNING,
           "a JVM error may have left a lock held: this node now watches for threads that "
               + "are stuck on one");
-      lookLater();
+      lookLater(requests);
     }
   }
 
-  private void lookLater() {
-    scheduler.after(INTERVAL, this::look);
+  private void lookLater(Supplier<List<Thread>> requests) {
+    scheduler.after(INTERVAL, () -> look(requests));
   }
 
-  private void look() {
-    Optional<String> waiting = locks.threadThatWaits(ticker.nanos());
+  private void look(Supplier<List<Thread>> requests) {
+    Optional<String> waiting = locks.threadThatWaits(ticker.nanos(), requests.get());
     waiting.ifPresent(this::logWaiting);
     if (waiting.isPresent() && end.isPresent() && mayEnd.getAsBoolean()) {
       LOG.log(
           Level.ERROR, "this node hands over what it has and exits, so that it can be restarted");
       scheduler.start(end.get());
     } else {
-      lookLater();
+      lookLater(requests);
     }
   }
 

@@ -151,6 +151,20 @@ class ExchangeFilterTest {
   }
 
   @Test
+  void responseThatTheServerRefusesOnAnOpenConnectionIsLoggedWithoutAStackTrace() {
+    try (LogLines log = new LogLines("io.novakms.http")) {
+      PayaraUpload upload = defer(_ -> {});
+      upload.reset();
+
+      resume(upload);
+
+      assertThat(log.lines()).anyMatch(line -> line.contains("IllegalStateException"));
+      assertThat(log.failures()).isEmpty();
+      assertThat(upload.server.connectionEnded).isTrue();
+    }
+  }
+
+  @Test
   void deferredRouteNeitherReadsNorAnswersTheRequestThatPayaraHasReused() {
     CompletableFuture<Void> members = new CompletableFuture<>();
     CompletableFuture<String> seen = new CompletableFuture<>();

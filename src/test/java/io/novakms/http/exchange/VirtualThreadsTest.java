@@ -48,6 +48,18 @@ class VirtualThreadsTest {
   }
 
   @Test
+  void threadIsListedUntilItsTaskEnds() throws InterruptedException {
+    VirtualThreads threads = new VirtualThreads();
+    CompletableFuture<List<Thread>> listed = new CompletableFuture<>();
+
+    threads.start(() -> listed.complete(threads.running()));
+
+    assertThat(listed.join()).hasSize(1);
+    listed.join().getFirst().join(Duration.ofMinutes(1));
+    assertThat(threads.running()).isEmpty();
+  }
+
+  @Test
   void processWithFewCoresGetsEightCarriers() {
     VirtualThreads.ensureCarriers();
 

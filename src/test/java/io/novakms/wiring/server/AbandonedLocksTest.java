@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,19 +32,34 @@ class AbandonedLocksTest {
   void threadThatWaitsForEverIsNamed() {
     holdUp();
 
-    assertThat(locks.threadThatWaits(0)).isEmpty();
-    assertThat(locks.threadThatWaits(FOR_EVER - 1)).isEmpty();
-    assertThat(locks.threadThatWaits(FOR_EVER)).contains(WAITING);
+    assertThat(locks.threadThatWaits(0, List.of())).isEmpty();
+    assertThat(locks.threadThatWaits(FOR_EVER - 1, List.of())).isEmpty();
+    assertThat(locks.threadThatWaits(FOR_EVER, List.of())).contains(WAITING);
+  }
+
+  @Test
+  void virtualThreadIsNamedOnlyIfItWaitsForALock() {
+    lock.lock();
+    Thread stuck = Thread.ofVirtual().name(WAITING).start(this::lockForAMoment);
+    CompletableFuture<Void> members = new CompletableFuture<>();
+    Thread patient = Thread.startVirtualThread(members::join);
+    List<Thread> both = List.of(patient, stuck);
+    await().until(() -> both.stream().allMatch(one -> one.getState() == Thread.State.WAITING));
+
+    assertThat(locks.threadThatWaits(0, both)).isEmpty();
+    assertThat(locks.threadThatWaits(FOR_EVER, both)).contains(WAITING);
+    assertThat(locks.threadThatWaits(FOR_EVER, List.of(patient))).isEmpty();
+    members.complete(null);
   }
 
   @Test
   void threadThatGotTheLockIsNotNamed() throws InterruptedException {
     holdUp();
-    locks.threadThatWaits(0);
+    locks.threadThatWaits(0, List.of());
     lock.unlock();
     waiting.join(Duration.ofSeconds(30).toMillis());
 
-    assertThat(locks.threadThatWaits(FOR_EVER)).isEmpty();
+    assertThat(locks.threadThatWaits(FOR_EVER, List.of())).isEmpty();
   }
 
   private void holdUp() {

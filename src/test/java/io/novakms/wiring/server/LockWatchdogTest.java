@@ -9,6 +9,7 @@ import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -74,7 +75,7 @@ class LockWatchdogTest {
 
   @Test
   void processEndsWhereAThreadWaitsForEverAfterAnOverflow() {
-    watchdog(Optional.of(END)).note(new IllegalStateException(new StackOverflowError()));
+    watchdog(Optional.of(END)).note(new IllegalStateException(new StackOverflowError()), List::of);
     look();
     assertThat(later.started).isEmpty();
 
@@ -88,7 +89,7 @@ class LockWatchdogTest {
   @Test
   void processGoesOnUntilItMayEnd() {
     mayEnd = false;
-    watchdog(Optional.of(END)).note(new StackOverflowError());
+    watchdog(Optional.of(END)).note(new StackOverflowError(), List::of);
     look();
     time.advance(AbandonedLocks.FOR_EVER);
     look();
@@ -103,7 +104,7 @@ class LockWatchdogTest {
   @Test
   void operatorIsToldOnceWhereTheProcessMayNeverEndItself() {
     try (LogLines log = new LogLines("io.novakms.node")) {
-      watchdog(Optional.empty()).note(new StackOverflowError());
+      watchdog(Optional.empty()).note(new StackOverflowError(), List::of);
       for (int i = 0; i < 3; i++) {
         look();
         time.advance(AbandonedLocks.FOR_EVER);
@@ -118,7 +119,7 @@ class LockWatchdogTest {
 
   @Test
   void ordinaryFailureIsNoReasonToLook() {
-    watchdog(Optional.of(END)).note(new NoClassDefFoundError());
+    watchdog(Optional.of(END)).note(new NoClassDefFoundError(), List::of);
 
     assertThat(later.tasks).isEmpty();
   }
