@@ -44,15 +44,20 @@ async function addClients(count) {
 async function run({ call, callers, times }) {
   await addClients(callers);
   refusals = 0;
+  let succeeded = 0;
   const start = performance.now();
   const outcomes = await Promise.allSettled(
     clients.slice(0, callers).map(async (kms, caller) => {
-      for (let done = 0; done < times; done++) await calls[call](kms, caller + done);
+      for (let done = 0; done < times; done++) {
+        await calls[call](kms, caller + done);
+        succeeded++;
+      }
     }),
   );
   const failures = outcomes.filter((outcome) => outcome.status === 'rejected');
   if (failures.length > 0) console.error(failures[0].reason);
-  return { seconds: (performance.now() - start) / 1000, failed: failures.length, refusals };
+  const seconds = (performance.now() - start) / 1000;
+  return { calls: succeeded, seconds, failed: failures.length, refusals };
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

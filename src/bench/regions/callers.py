@@ -12,7 +12,7 @@ from cluster import INSTANCES, Cluster
 
 @dataclass(frozen=True)
 class Load:
-    """The result of a load, with the CPU time of the node that was called."""
+    """The calls that succeeded, and the CPU time of the node that was called."""
 
     calls: int
     cpu_seconds: float
@@ -20,9 +20,13 @@ class Load:
     failed: int
     refusals: int
 
+    @property
+    def rate(self) -> float:
+        """The calls that succeeded in a second."""
+        return self.calls / self.seconds
+
     def __str__(self) -> str:
-        rate = f"{self.calls / self.seconds:.0f}/s"
-        return f"{rate}, {self.refusals} times 429, {self.failed} callers failed"
+        return f"{self.rate:.0f}/s, {self.refusals} times 429, {self.failed} callers failed"
 
 
 @contextlib.contextmanager
@@ -38,6 +42,6 @@ def callers_at(cluster: Cluster, node: int) -> Iterator[Callable[[str, int, int]
             load = json.dumps({"call": call, "callers": callers, "times": times})
             print(load, file=driver.stdin, flush=True)
             result = json.loads(driver.stdout.readline())
-            return Load(callers * times, cluster.cpu_seconds(node) - before, **result)
+            return Load(cpu_seconds=cluster.cpu_seconds(node) - before, **result)
 
         yield run

@@ -7,6 +7,7 @@ target/bench/regions.
 
 import argparse
 import contextlib
+import math
 import os
 import secrets
 import shutil
@@ -88,12 +89,15 @@ def measure_callers(cluster: Cluster, node: int) -> None:
     cluster.links.spread(None)
     with callers_at(cluster, node) as run:
         run("fresh", 500, 2)
-        for what, call, baseline in (("fresh reads", "fresh", "own"), ("puts", "put", "put")):
+        for what, call, baseline, times in (
+            ("fresh reads", "fresh", "own", 10),
+            ("puts", "put", "put", 4),
+        ):
             cluster.links.spread(None)
-            near = run(baseline, 500, 10)
+            near = run(baseline, 500, times)
             cluster.links.spread(FAR_AND_WIDE)
-            far = run(call, 500, 10)
-            ratio = f"{near.seconds / far.seconds:.2f} of ({near})"
+            far = run(call, 500, times)
+            ratio = f"{far.rate / near.rate if near.rate else math.nan:.2f} of ({near})"
             report(f"{what}, 500 callers at node {node}", FAR_AND_WIDE, f"{far}: {ratio}")
         report("200 callers read 50 values each", FAR_AND_WIDE, str(run("fresh", 200, 50)))
 
