@@ -1,5 +1,7 @@
 package io.novakms.cli.app;
 
+import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
+
 import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
@@ -18,10 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
  * that gets no result, and so has that request's errors and remedies. Not thread-safe.
  */
 final class ReadBatches {
-  private static final int MAX_OPERATIONS = 100;
-
   private final ClusterCaller nodes;
-  private boolean haveFailed;
+  private Optional<CallException> failure = Optional.empty();
 
   ReadBatches(ClusterCaller nodes) {
     this.nodes = nodes;
@@ -46,13 +46,18 @@ final class ReadBatches {
     return found;
   }
 
+  /** Returns the failure of a batch, after which no further one was sent. */
+  Optional<CallException> failure() {
+    return failure;
+  }
+
   /** Returns whether a result of {@link #send} says that its key has no value. */
   static boolean isAbsence(JsonNode result) {
     return result.path("status").asInt(0) == 404;
   }
 
   private JsonNode results(List<ObjectNode> operations) {
-    if (haveFailed || operations.size() == 1) {
+    if (failure.isPresent() || operations.size() == 1) {
       return MissingNode.getInstance();
     }
     ObjectNode batch = Output.object();
@@ -64,7 +69,7 @@ final class ReadBatches {
         throw e;
       }
       // A native node, a low size limit or a slow link may still allow single requests.
-      haveFailed = true;
+      failure = Optional.of(e);
       return MissingNode.getInstance();
     }
   }

@@ -73,6 +73,10 @@ final class SecretReader {
               values.put(
                   name, decrypt(name, values.get(name), Optional.ofNullable(keys.get(name)))));
     }
+    batches
+        .failure()
+        .map(e -> "The secrets were read one by one, because a batch failed: " + e.getMessage())
+        .ifPresent(progress);
     return values;
   }
 

@@ -1,5 +1,7 @@
 package io.novakms.cli.secret;
 
+import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
+
 import io.novakms.caller.CallException;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
@@ -20,8 +22,6 @@ import tools.jackson.databind.node.MissingNode;
  * keeps its identity if the batch may have stored it, so that it takes effect once.
  */
 final class SecretBatches {
-  private static final int MAX_SECRETS = 100;
-
   /** This much passes a link of 2 Mbit/s well within the time limit of a request. */
   private static final int MAX_CHARS = 250_000;
 
@@ -58,7 +58,7 @@ final class SecretBatches {
     int chars = 0;
     for (SecretName name : names) {
       int size = newWrite.apply(name).body().toString().length();
-      if (batch.size() == MAX_SECRETS || chars + size > MAX_CHARS && !batch.isEmpty()) {
+      if (batch.size() == MAX_OPERATIONS || chars + size > MAX_CHARS && !batch.isEmpty()) {
         send(batch);
         batch.clear();
         chars = 0;

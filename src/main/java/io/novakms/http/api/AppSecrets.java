@@ -1,5 +1,7 @@
 package io.novakms.http.api;
 
+import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
+
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.grant.Right;
 import io.novakms.http.guard.AuthenticatedRequest;
@@ -11,6 +13,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.PolicyHash;
 import io.novakms.model.SecretName;
 import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
@@ -48,7 +51,8 @@ public class AppSecrets {
   }
 
   JsonNode set(AuthenticatedRequest<AppCaller> request) {
-    return stored(request, data.steps().run(request, beginWrite(request)));
+    Write write = new Write(request);
+    return write.response(data.steps().run(request, write.begin()));
   }
 
   /** Stores the entries of {@code secrets} as {@link #set} does, in shared rounds. */
@@ -64,55 +68,61 @@ public class AppSecrets {
   private static List<JsonNode> entries(JsonNode secrets) {
     List<JsonNode> entries = secrets.isArray() ? secrets.valueStream().toList() : List.of();
     long names = entries.stream().map(AppSecrets::name).distinct().count();
-    if (names == 0 || names > BatchRequest.MAX_OPERATIONS || names < entries.size()) {
+    if (names == 0 || names > MAX_OPERATIONS || names < entries.size()) {
       throw new KmsException(
           Kind.BAD_REQUEST,
-          "'secrets' must be an array of 1 to "
-              + BatchRequest.MAX_OPERATIONS
-              + " secrets with different names");
+          "'secrets' must be an array of 1 to " + MAX_OPERATIONS + " secrets with different names");
     }
     return entries;
   }
 
   private JsonNode writeAll(AuthenticatedRequest<AppCaller> request, List<JsonNode> entries) {
-    List<AuthenticatedRequest<AppCaller>> singles =
+    List<Write> writes =
         entries.stream()
-            .map(entry -> request.operation(entry, "secret.set", request::reserveTexts))
+            .map(entry -> new Write(request.operation(entry, "secret.set", request::reserveTexts)))
             .toList();
-    List<Supplier<DataStep>> writes = new ArrayList<>();
-    singles.forEach(single -> writes.add(() -> beginWrite(single)));
-    Iterator<Attempt<JsonNode>> attempts = data.steps().runAll(request, writes).iterator();
+    List<Supplier<DataStep>> steps = new ArrayList<>();
+    writes.forEach(write -> steps.add(write::begin));
+    Iterator<Attempt<JsonNode>> attempts = data.steps().runAll(request, steps).iterator();
 
     ObjectNode response = JsonNodeFactory.instance.objectNode();
     ArrayNode results =
         response.put("app_id", request.caller().appId().value()).putArray("results");
-    for (AuthenticatedRequest<AppCaller> single : singles) {
+    for (Write write : writes) {
       Attempt<JsonNode> written = attempts.next();
       results.add(
-          BatchOperations.result(Attempt.of(() -> stored(single, written.get())), single.audit()));
+          BatchOperations.result(
+              Attempt.of(() -> write.response(written.get())), write.request.audit()));
     }
     return response;
   }
 
-  private DataStep beginWrite(AuthenticatedRequest<AppCaller> request) {
-    ObjectNode body = withKey(request);
-    if (!SecretUnderPolicy.isRequested(body)) {
-      return data.beginSecretWrite(request.withBody(body));
-    }
-    SecretName name = name(body);
-    request.audit().target(Target.key(name.key()));
-    SecretUnderPolicy asked = new SecretUnderPolicy(body);
-    String value = asked.value(request.secret(), request.caller(), name, data.maxValueBytes());
-    return data.beginWrite(request.withBody(body.put("value", value)));
-  }
+  /** The write of one secret. */
+  private final class Write {
+    private final AuthenticatedRequest<AppCaller> request;
+    private Optional<PolicyHash> policy = Optional.empty();
 
-  private JsonNode stored(AuthenticatedRequest<AppCaller> request, JsonNode written) {
-    ObjectNode body = (ObjectNode) request.body();
-    if (SecretUnderPolicy.isRequested(body)) {
-      String hash = new SecretUnderPolicy(body).policy().hash().toString();
-      ((ObjectNode) written).put("policy_hash", hash);
+    Write(AuthenticatedRequest<AppCaller> request) {
+      this.request = request;
     }
-    return withName(request, written, Operation.SET);
+
+    DataStep begin() {
+      ObjectNode body = withKey(request);
+      if (!SecretUnderPolicy.isRequested(body)) {
+        return data.beginSecretWrite(request.withBody(body));
+      }
+      SecretName name = name(body);
+      request.audit().target(Target.key(name.key()));
+      SecretUnderPolicy asked = new SecretUnderPolicy(body);
+      policy = Optional.of(asked.policy().hash());
+      String value = asked.value(request.secret(), request.caller(), name, data.maxValueBytes());
+      return data.beginWrite(request.withBody(body.put("value", value)));
+    }
+
+    JsonNode response(JsonNode written) {
+      policy.ifPresent(hash -> ((ObjectNode) written).put("policy_hash", hash.toString()));
+      return withName(request, written, Operation.SET);
+    }
   }
 
   JsonNode delete(AuthenticatedRequest<AppCaller> request) {

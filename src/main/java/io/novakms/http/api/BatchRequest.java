@@ -1,5 +1,7 @@
 package io.novakms.http.api;
 
+import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
+
 import io.novakms.metrics.BatchOperation;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -19,7 +21,6 @@ import tools.jackson.databind.JsonNode;
  * its own fields, and fails on its own.
  */
 record BatchRequest(List<Entry> entries) {
-  static final int MAX_OPERATIONS = 100;
   private static final Set<BatchOperation> ON_STORED_KEYS =
       EnumSet.of(BatchOperation.GET, BatchOperation.PUT, BatchOperation.DELETE);
   private static final Map<String, BatchOperation> BY_WORD =

@@ -40,6 +40,7 @@ class SecretReaderTest {
 
   @AutoClose private final HttpTransport http = new HttpTransport(Optional.empty());
   private final List<String> sent = new CopyOnWriteArrayList<>();
+  private final List<String> notes = new CopyOnWriteArrayList<>();
   private DevCluster cluster = CLUSTER;
   private Transport onBatch = http;
 
@@ -82,6 +83,7 @@ class SecretReaderTest {
         };
 
     assertOwnNames(read(names, Optional.empty()), names);
+    assertThat(notes).singleElement().asString().contains("one by one", "timed out");
   }
 
   @Test
@@ -135,6 +137,6 @@ class SecretReaderTest {
     CallerKeys keys = new CallerKeys(cluster.apps().get(0).keys(), CryptoProviders.available());
     NodeCaller node = NodeCaller.asApp(cluster.node(), keys, recording);
     ClusterCaller nodes = new ClusterCaller(List.of(node), _ -> {});
-    return new SecretReader(nodes, policy, new ReadOptions(), _ -> {}).read(names);
+    return new SecretReader(nodes, policy, new ReadOptions(), notes::add).read(names);
   }
 }
