@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /**
  * A password or token that is read when it is first needed, and kept until a service rejects it.
  * Logins therefore continue during an outage of the cluster, and a new secret can be stored before
- * the service accepts it. Safe for use by many threads, which share each read.
+ * the service accepts it. Safe for use by many threads, which share each read. An interrupt ends
+ * only the call of the interrupted thread.
  */
 public final class CachedSecret {
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -72,7 +73,12 @@ public final class CachedSecret {
   }
 
   private String replace(String rejected) {
-    reading.lock();
+    try {
+      reading.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NovaKmsException.Unavailable("the wait for the secret was interrupted", e);
+    }
     try {
       return readIfDue(rejected);
     } finally {
@@ -89,6 +95,9 @@ public final class CachedSecret {
         current = source.get().text();
         failure = null;
       } catch (NovaKmsException e) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
         failure = e;
       }
       // A successful first read must not delay the first replacement.

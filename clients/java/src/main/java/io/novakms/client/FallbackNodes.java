@@ -48,8 +48,9 @@ final class FallbackNodes extends Nodes {
         return nodes;
       }
     } while (pauses.await(Duration.ZERO));
+    String why = Thread.currentThread().isInterrupted() ? "the call was interrupted" : problems;
     throw new NovaKmsException.Unavailable(
-        "neither the registry nor a fallback node could be read: " + problems, null);
+        "neither the registry nor a fallback node could be read: " + why, null);
   }
 
   /** Returns whether the registry was readable. Other callers wait only if no node is known. */
@@ -89,10 +90,13 @@ final class FallbackNodes extends Nodes {
         found.stream().filter(node -> node.url().equals(url)).forEach(nodes::add);
       }
     }
-    problems = String.join("; ", failures);
-    found = List.copyOf(nodes);
-    isDoubted = false;
-    nextLook = Deadline.in(RegisteredNodes.AFTER_FAILURE);
+    // An interrupted search may have skipped nodes, which other callers would then not use.
+    if (!Thread.currentThread().isInterrupted()) {
+      problems = String.join("; ", failures);
+      found = List.copyOf(nodes);
+      isDoubted = false;
+      nextLook = Deadline.in(RegisteredNodes.AFTER_FAILURE);
+    }
     return false;
   }
 

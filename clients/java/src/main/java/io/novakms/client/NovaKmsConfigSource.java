@@ -157,6 +157,10 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
       known.put(name, value);
       return value;
     } catch (NovaKmsException e) {
+      if (!isAnswer(e) && Thread.currentThread().isInterrupted()) {
+        // An interrupt says nothing about the cluster, so other threads must still ask.
+        return lastValue(name, e);
+      }
       Away failure = new Away(e, Deadline.in(BETWEEN_TRIES));
       if (e instanceof Unavailable) {
         away = failure;

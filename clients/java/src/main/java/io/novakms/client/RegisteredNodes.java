@@ -122,7 +122,9 @@ final class RegisteredNodes extends Nodes {
       // A silent provider must leave the call time for the nodes that are known.
       read(extent, Deadline.in(call.left().dividedBy(READ_SHARE)));
     } catch (NodeException | IllegalArgumentException e) {
-      if (extent == Extent.ROUTINE && results.count() == countBefore) {
+      // An interrupt says nothing about the provider, so the next call must still read.
+      boolean isInterrupted = Thread.currentThread().isInterrupted();
+      if (extent == Extent.ROUTINE && results.count() == countBefore && !isInterrupted) {
         schedule.unreadable();
       }
     }

@@ -19,6 +19,16 @@ final class Background {
         });
   }
 
+  /** Runs {@code work} in a thread that was interrupted, and waits for its end or failure. */
+  static void interrupted(Supplier<?> work) {
+    call(() -> {
+          Thread.currentThread().interrupt();
+          return work.get();
+        })
+        .exceptionally(_ -> null)
+        .join();
+  }
+
   /** Runs {@code work} in a new thread, and returns it once it has ended or waits for a lock. */
   static Thread untilItWaitsForALock(Runnable work) throws InterruptedException {
     Thread thread = new Thread(work, "background");

@@ -75,6 +75,54 @@ class CachedSecretTest {
   }
 
   @Test
+  void interruptedReadFailsNoOtherCaller() {
+    CachedSecret shared =
+        new CachedSecret(
+            () -> {
+              if (reads.get() == 0) {
+                Thread.currentThread().interrupt();
+                kms.failNext(Failure.UNAVAILABLE);
+              }
+              return read();
+            },
+            nanos::get);
+
+    assertThat(Background.call(shared::text))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withCauseInstanceOf(Unavailable.class);
+    assertThat(shared.text()).isEqualTo("old");
+  }
+
+  @Test
+  void interruptEndsTheWaitForAnotherCallersRead() throws Exception {
+    CompletableFuture<Value> slowRead = new CompletableFuture<>();
+    CompletableFuture<Void> isReading = new CompletableFuture<>();
+    CachedSecret slow =
+        new CachedSecret(
+            () -> {
+              isReading.complete(null);
+              return slowRead.join();
+            });
+    FutureTask<Boolean> keepsItsFlag =
+        new FutureTask<>(
+            () -> {
+              assertThatThrownBy(slow::text).hasMessageContaining("interrupted");
+              return Thread.interrupted();
+            });
+
+    var first = Background.call(slow::text);
+    try {
+      isReading.get(1, TimeUnit.MINUTES);
+      Background.untilItWaitsForALock(keepsItsFlag).interrupt();
+      assertThat(keepsItsFlag.get(30, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      slowRead.complete(read());
+    }
+    assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo("old");
+  }
+
+  @Test
   void wrongSecretIsReadOnceASecond() {
     for (int login = 0; login < 1000; login++) {
       assertThat(secret.replacementFor("old")).isEmpty();

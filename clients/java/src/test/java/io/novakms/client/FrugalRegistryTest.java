@@ -111,6 +111,17 @@ class FrugalRegistryTest {
   }
 
   @Test
+  void interruptedReadingLetsNoOtherCallUseAnOverdueList() {
+    start(3);
+    register(3, STOPPED);
+    now += 4 * 3600;
+
+    Background.interrupted(this::list);
+
+    assertThat(list()).hasSize(2);
+  }
+
+  @Test
   void callWaitsForTheOverdueReadingOfAnotherCall() throws Exception {
     start(3);
     register(3, STOPPED);

@@ -71,6 +71,16 @@ class NovaKmsConfigSourceTest {
   }
 
   @Test
+  void interruptedReadGivesOtherThreadsNoErrorAndNoOldValue() {
+    for (String secret : List.of("old", "new")) {
+      value(secret);
+      Background.interrupted(() -> source.getValue(NAME));
+
+      assertThat(source.getValue(NAME)).isEqualTo(secret);
+    }
+  }
+
+  @Test
   void refusedInstanceGetsNoLastValue() {
     FakeKms kms = new FakeKms("seed").setSecret("db", "old");
     NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> kms);
