@@ -92,6 +92,20 @@ class PromptIT {
     assertEndsCleanly(130);
   }
 
+  /** Without JLine's native library, other programs tell whether a stream is a terminal. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void backgroundJobThatAsksNothingIsNotStopped(boolean isNative) throws IOException {
+    launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Dorg.jline.terminal.jni=" + isNative);
+    start(
+        "bash -mc 'nova-kms node backup --download - --node %s > out 2> err & wait $!'"
+            .formatted(CLUSTER.url()));
+    answer("status ", "ls\n");
+
+    assertThat(terminal.await().out()).contains("status 0.");
+    assertThat(directory.resolve("out")).isNotEmptyFile();
+  }
+
   @Test
   void closedStandardInputIsNotSigned() {
     Result result = launcher.run("nova-kms sign release --algorithm p384 --file - <&-");

@@ -19,7 +19,6 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.TerminalBuilder.SystemOutput;
 import org.jline.terminal.spi.SystemStream;
-import org.jline.terminal.spi.TerminalExt;
 import org.jline.utils.ClosedException;
 import org.jline.utils.NonCloseableOutputStream;
 import org.jline.utils.ShutdownHooks;
@@ -43,15 +42,15 @@ public final class TerminalPrompt implements Prompt {
     this.showsOutput = showsOutput;
   }
 
-  /** Returns the prompt of this process, or nothing if its standard input is not a terminal. */
+  /**
+   * Returns the prompt of this process, or nothing if its standard input is not a terminal. Only a
+   * question opens the terminal, because closing it sets its mode, which stops a background job.
+   */
   public static Optional<Prompt> find() {
-    try (Terminal terminal = open()) {
-      boolean showsOutput =
-          ((TerminalExt) terminal).getProvider().isSystemStream(SystemStream.Output);
-      return Optional.of(new TerminalPrompt(showsOutput));
-    } catch (IllegalStateException | IOException e) {
-      return Optional.empty();
-    }
+    return TerminalBuilder.builder().getProviders(null, new IllegalStateException()).stream()
+        .filter(provider -> provider.isSystemStream(SystemStream.Input))
+        .findFirst()
+        .map(provider -> new TerminalPrompt(provider.isSystemStream(SystemStream.Output)));
   }
 
   @Override
@@ -75,7 +74,7 @@ public final class TerminalPrompt implements Prompt {
         ShutdownHooks.remove(hook);
         endLine.run();
       }
-    } catch (IOException | IOError e) {
+    } catch (IOException | IOError | IllegalStateException e) {
       throw new ToolException("The terminal can't be read. Nothing was done");
     }
   }
