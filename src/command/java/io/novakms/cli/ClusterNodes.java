@@ -19,7 +19,6 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.tool.ChannelUse;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +35,8 @@ public final class ClusterNodes implements AutoCloseable {
   private static final Duration MAX_UNREAD = Duration.ofDays(1);
 
   private final Shell shell;
-  private final Optional<Path> cache;
+  private final Optional<CacheDirectory> cache;
+  private final String cacheFile;
   private final Web3Chain chain;
   private final HttpTransport transport;
   private final Optional<Wallet> clusterKey;
@@ -57,7 +57,8 @@ public final class ClusterNodes implements AutoCloseable {
     this.clusterKey = clusterKey;
     this.channels = settings.safeguards().channels();
     this.shell = options.shell();
-    this.cache = LastKnownNodes.fileFor(settings, shell);
+    this.cache = CacheDirectory.of(shell);
+    this.cacheFile = LastKnownNodes.fileFor(settings);
     this.chain =
         Machine.chain(
             Machine.world(options.authorities()),
@@ -84,7 +85,8 @@ public final class ClusterNodes implements AutoCloseable {
   /** Reads the members and the master secret's hash at the newest block. */
   public ChainSnapshot read() {
     ChainSnapshot registry = chain.read();
-    cache.ifPresent(file -> LastKnownNodes.write(file, addresses(registry)));
+    cache.ifPresent(
+        directory -> LastKnownNodes.write(directory, cacheFile, addresses(registry), shell.err()));
     return registry;
   }
 
@@ -96,7 +98,7 @@ public final class ClusterNodes implements AutoCloseable {
   public LastKnownNodes lastKnown(ChainException failure, Duration maxAge) {
     LastKnownNodes known =
         cache
-            .flatMap(LastKnownNodes::read)
+            .flatMap(directory -> LastKnownNodes.read(directory.path().resolve(cacheFile)))
             .filter(last -> Duration.between(last.readAt(), Instant.now()).compareTo(maxAge) < 0)
             .orElseThrow(() -> failure);
     new Output(shell, false)

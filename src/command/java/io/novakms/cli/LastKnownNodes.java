@@ -11,11 +11,12 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -36,19 +37,10 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
   private static final long MAX_BYTES = 1 << 20;
   private static final UrlPolicy ANY_URL = new UrlPolicy(false, true);
 
-  /**
-   * Returns the file for a cluster; empty if the user has no cache directory. Its name is a hash,
-   * because the provider's URL often contains a key.
-   */
-  static Optional<Path> fileFor(ClusterSettings settings, Shell shell) {
+  /** Returns the name of a cluster's file: a hash, because the provider's URL may contain a key. */
+  static String fileFor(ClusterSettings settings) {
     String cluster = settings.rpc() + " " + settings.appRegistry() + " " + settings.app();
-    String name = Hex.encode(Keccak.hash(cluster.getBytes(StandardCharsets.UTF_8)));
-    return shell
-        .variable("XDG_CACHE_HOME")
-        .map(Path::of)
-        .filter(Path::isAbsolute)
-        .or(() -> shell.variable("HOME").map(home -> Path.of(home, ".cache")))
-        .map(cache -> cache.resolve("nova-kms").resolve("nodes-" + name + ".json"));
+    return "nodes-" + Hex.encode(Keccak.hash(cluster.getBytes(StandardCharsets.UTF_8))) + ".json";
   }
 
   /** Reads {@code file}; empty if it is missing, damaged or lists no node. */
@@ -66,7 +58,7 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
   }
 
   /** Replaces {@code file} in one step. A cache that can't be written fails no command. */
-  static void write(Path file, List<NodeAddress> nodes) {
+  static void write(CacheDirectory cache, String file, List<NodeAddress> nodes, PrintStream err) {
     ObjectNode json = Output.object();
     json.put("read_at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
     ArrayNode list = json.putArray("nodes");
@@ -77,10 +69,18 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
           .put("tee_pubkey", node.publicKey().hex());
     }
     try {
-      Files.createDirectories(file.getParent());
-      DurableFiles.replace(file, (json + "\n").getBytes(StandardCharsets.UTF_8));
+      if (cache.create()) {
+        DurableFiles.replace(
+            cache.path().resolve(file), (json + "\n").getBytes(StandardCharsets.UTF_8));
+      }
     } catch (IOException e) {
-      // The next outage finds an older list, or none.
+      // The next outage finds an older list, or none. A read-only home is usually intended.
+      if (cache.isTakenByRoot()) {
+        err.println(
+            "Warning: the list of nodes, which the command needs in an outage of the chain, can't"
+                + (" be saved in " + Terminal.shown(cache.path().toString()))
+                + ". That directory or its parent belongs to root. Make it yours with chown -R");
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
@@ -9,10 +10,14 @@ import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tool.ClusterSettings;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -23,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** The command while its provider refuses everything, and the node still serves. */
@@ -135,6 +142,38 @@ class CommandsWithoutChainTest {
     provider.reply(403, "");
 
     run("kv", "get", "key").ok();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other", "other/.cache", "other/.cache/nova-kms"})
+  void rootCreatesNothingInTheHomeOfAnotherUser(String existing) throws IOException {
+    Path innermost = Files.createDirectories(home.resolve(existing));
+    giveAway(home.resolve("other"));
+    provider.behave();
+    shell.with("HOME", home.resolve("other"));
+
+    assertThat(run("kv", "get", "key").ok().err()).isEmpty();
+    assertThat(innermost).isEmptyDirectory();
+  }
+
+  @Test
+  void userIsToldIfRootHasTakenTheirCache() throws IOException {
+    giveAway(home);
+    // A file blocks even root, who runs this test.
+    Path blocked = Files.createFile(home.resolve("taken")).resolve("nova-kms");
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    String owner = Files.getOwner(home).getName();
+
+    LastKnownNodes.write(
+        new CacheDirectory(blocked, "other"), "a", List.of(), new PrintStream(err));
+    assertThat(err.size()).isZero();
+    LastKnownNodes.write(new CacheDirectory(blocked, owner), "a", List.of(), new PrintStream(err));
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains(blocked.toString(), "chown");
+  }
+
+  private static void giveAway(Path directory) throws IOException {
+    assumeTrue("root".equals(System.getProperty("user.name")), "only root can give files away");
+    Files.setAttribute(directory, "unix:uid", 4711);
   }
 
   private void changeCache(UnaryOperator<String> change) throws IOException {

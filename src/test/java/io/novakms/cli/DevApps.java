@@ -51,7 +51,10 @@ public final class DevApps {
     ByteArrayOutputStream unused = new ByteArrayOutputStream();
     ClusterSettings settings = ClusterSettings.of(Optional.empty(), Optional.empty(), environment);
     LastKnownNodes.write(
-        LastKnownNodes.fileFor(settings, shell.shell(unused, unused)).orElseThrow(), nodes);
+        CacheDirectory.of(shell.shell(unused, unused)).orElseThrow(),
+        LastKnownNodes.fileFor(settings),
+        nodes,
+        System.err);
     return shell;
   }
 }

@@ -192,8 +192,9 @@ class ReleasedDirectoriesTest {
             .with("XDG_CACHE_HOME", directory.resolve("cache"))
             .shell(new ByteArrayOutputStream(), new ByteArrayOutputStream());
 
+    Path cache = CacheDirectory.of(shell).orElseThrow().path();
     LastKnownNodes known =
-        LastKnownNodes.fileFor(settings, shell).flatMap(LastKnownNodes::read).orElseThrow();
+        LastKnownNodes.read(cache.resolve(LastKnownNodes.fileFor(settings))).orElseThrow();
 
     assertThat(known.readAt()).isEqualTo("2026-12-28T04:18:33Z");
     assertThat(known.nodes())
