@@ -158,7 +158,7 @@ final class PolicyCheckCommand extends Subcommand {
     try {
       charges = policy.checkSignable(signable, this::self, time == null ? Instant.now() : time);
     } catch (PolicyDeniedException e) {
-      return Verdict.denied(e.messageWithValues());
+      return Verdict.denied(SignedText.shown(e.messageWithValues()));
     }
     for (Charge charge : charges) {
       if (charge.amount().compareTo(charge.budget().max()) > 0) {

@@ -46,7 +46,7 @@ final class PolicySentences {
     text.add(
         policy.rules().isEmpty() ? "The key may sign anything." : "The key signs nothing else.");
     text.addAll(WorstCases.of(policy, tokens));
-    return text;
+    return text.stream().map(SignedText::shown).toList();
   }
 
   private static String callers(Callers callers) {

@@ -111,7 +111,7 @@ record PublishedKey(
   void describe(Output output) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("app", statement.app().toString()));
-    rows.add(List.of("key", statement.name()));
+    rows.add(List.of("key", SignedText.shown(statement.name())));
     rows.add(List.of("algorithm", statement.algorithm().word()));
     rows.add(List.of("generation", Long.toString(statement.generation())));
     address().ifPresent(address -> rows.add(List.of("address", address.address())));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -67,6 +68,30 @@ class PolicyCheckCommandTest {
   void explainsNestedConstraintsBudgetsAndAttestation(int vector, String sentence) {
     assertThat(check(AGENTS.at("/policies/" + vector + "/policy") + "").ok().out())
         .contains(sentence);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "00a0",
+        "202f",
+        "3000",
+        "2028",
+        "200b",
+        "202e",
+        "007f",
+        "3164",
+        "fe0f",
+        "db40 dd00"
+      })
+  void showsInvisibleCharactersInSignedTextAsEscapes(String units) {
+    String escape = (" " + units).replace(" ", "\\u");
+    String message =
+        "{\"policy\": 1, \"allow\": [{\"message\": {\"prefix\": \"Sign in" + escape + "to\"}}]}";
+    String argument = AGENTS.at("/policies/7/policy").toString().replace("Bücher", "B" + escape);
+
+    assertThat(check(message).ok().out()).contains("\"Sign in" + escape + "to\"");
+    assertThat(check(argument).ok().out()).contains("\"B" + escape + "\"");
   }
 
   @Test
