@@ -110,6 +110,10 @@ contract PlatformAppRegistry {
         return _apps[appId];
     }
 
+    function getAppCount() external view returns (uint256) {
+        return _appCount;
+    }
+
     function getInstance(uint256 instanceId) external view returns (INovaAppRegistry.Instance memory) {
         return _instances[instanceId];
     }

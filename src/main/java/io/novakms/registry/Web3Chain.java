@@ -11,12 +11,14 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppOwners.ActiveApp;
+import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.CallResults;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.ChainSource;
+import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.HeadGuard;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
@@ -31,6 +33,7 @@ import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.Round;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcTransport;
+import io.novakms.registry.rpc.UnreadableException;
 import io.novakms.registry.tx.HashSubmitter;
 import io.novakms.registry.tx.Submission;
 import io.novakms.tee.Tee;
@@ -41,6 +44,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +78,6 @@ public final class Web3Chain
   private final Duration patience;
   private final Ticker ticker;
   private final Wallet kmsRegistry;
-  private final AppId kmsApp;
 
   /** What the contracts last answered; null before the first reading. */
   private volatile Known known;
@@ -107,7 +110,6 @@ public final class Web3Chain
     KmsRegistryContract kms = new KmsRegistryContract(config.kmsRegistry());
     this.ticker = ticker;
     this.kmsRegistry = config.kmsRegistry();
-    this.kmsApp = config.kmsAppId();
     this.rpcs = JsonRpc.toAll(config, transports, scheduler, ticker, listener);
     this.providers = rpcs.stream().map(Provider::new).toList();
     this.source = source(config, scheduler);
@@ -309,18 +311,20 @@ public final class Web3Chain
   }
 
   /**
-   * Returns the highest app id at the block of the last tick.
+   * Returns the highest app id at the block of the last tick. Ids are consecutive from 1.
    *
    * @throws ChainException if the chain can't be asked at that block
    */
   public AppId lastApp() {
-    ChainBlock block = verifiedBlock();
-    return LastAppSearch.from(
-        kmsApp,
-        asked -> {
-          AppsPlan plan = new AppsPlan(apps, asked);
-          return plan.judge(reads.at(block, plan.needed(CallResults.NONE)));
-        });
+    ContractRead own = apps.appCount();
+    ContractRead platforms = apps.getAppCount();
+    CallResults results = reads.at(verifiedBlock(), new LinkedHashSet<>(List.of(own, platforms)));
+    try {
+      ContractRead count = results.isRefused(own) ? platforms : own;
+      return new AppId(results.decode(count, hex -> AbiReader.of(hex).number(0)));
+    } catch (UnreadableException e) {
+      throw new ChainException("the number of apps can't be read: " + e.getMessage(), e);
+    }
   }
 
   private ChainBlock verifiedBlock() {

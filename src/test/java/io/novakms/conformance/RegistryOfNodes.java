@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Both contracts, with the nodes and apps that it is told. */
 final class RegistryOfNodes {
   private final MemoryRegistry contracts = new MemoryRegistry();
+  private BigInteger appCount = BigInteger.ONE;
   private final List<Wallet> nodes = new ArrayList<>();
 
   /** Each block's time in Unix seconds, by height. A node takes a changed time for a fork. */
@@ -72,6 +73,8 @@ final class RegistryOfNodes {
 
   /** Creates an app without instances. */
   synchronized void create(AppId app) {
+    appCount = appCount.max(app.value());
+    contracts.answer(contracts.apps.appCount(), Structs.word(appCount));
     contracts.answer(
         contracts.apps.getApp(app),
         Structs.newerApp(app.value().longValueExact(), 1, 0, Structs.wallet(900)));

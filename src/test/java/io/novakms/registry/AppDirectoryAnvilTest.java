@@ -91,6 +91,16 @@ class AppDirectoryAnvilTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void lastAppIsThatOfTheLastTick(boolean legacy) {
+    useLegacyIf(legacy);
+    chain.read();
+    contracts.registerApp("later", Optional.empty(), Optional.empty());
+
+    assertThat(chain.lastApp()).isEqualTo(app);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void appsThatTheRegistryHasAreToldFromOthersInTwoRequests(boolean legacy) {
     useLegacyIf(legacy);
     AppId none = AppId.of(999_999);

@@ -51,6 +51,7 @@ public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
   public MemoryRegistry() {
     answer(kms.masterSecretHash(), Structs.word(BigInteger.ZERO));
     answer(apps.getApp(KMS), Structs.newerApp(1, 1, 0, wallet(900)));
+    answer(apps.appCount(), Structs.word(BigInteger.ONE));
     version(1, VersionStatus.ENROLLED);
     list();
     methods.put("eth_estimateGas", ScriptedProvider.result("0xc350"));

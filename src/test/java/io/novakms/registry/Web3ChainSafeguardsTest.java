@@ -3,12 +3,14 @@ package io.novakms.registry;
 import static io.novakms.registry.Structs.wallet;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.tx.Submission;
 import io.novakms.testing.FakeTee;
@@ -51,6 +53,18 @@ class Web3ChainSafeguardsTest {
     assertThat(chain.registered(Set.of(APP, MISSING))).isEqualTo(Map.of(APP, true));
     assertThat(chain.ownerIfActive(APP)).isPresent();
     assertRefusedAs(Kind.UNAVAILABLE, () -> chain.ownerIfActive(MISSING));
+  }
+
+  @Test
+  void lastAppComesFromThePlatformsFunctionOrIsUnknown() {
+    chain.read();
+    registry.revert(registry.apps.appCount());
+    registry.revert(registry.apps.getAppCount());
+    assertThatThrownBy(chain::lastApp).isInstanceOf(ChainException.class);
+
+    registry.answer(registry.apps.getAppCount(), Structs.word(MISSING.value()));
+
+    assertThat(chain.lastApp()).isEqualTo(MISSING);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
 import io.novakms.registry.VersionStatus;
+import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.Bundles;
 import io.novakms.registry.rpc.ContractRead;
@@ -100,6 +101,7 @@ final class SimulatedChain {
     this.interval = interval;
     set(0, kms.masterSecretHash(), NO_HASH);
     set(0, apps.getApp(KMS), Structs.newerApp(1, 1, 0, Structs.wallet(900)));
+    set(0, apps.appCount(), Structs.word(KMS.value()));
     version(KMS, VersionStatus.ENROLLED);
     list();
   }
@@ -170,6 +172,7 @@ final class SimulatedChain {
   /** Registers an active instance of {@code app}. The first one's wallet also owns the app. */
   void app(AppId app, Wallet wallet, TeePublicKey key) {
     Wallet owner = owners.computeIfAbsent(app, first -> wallet);
+    count(app);
     set(
         next(),
         apps.getApp(app),
@@ -181,6 +184,7 @@ final class SimulatedChain {
   /** Shows another record under the id {@code app}, as after a restore, a renaming or a move. */
   void describe(AppId app, String name, long createdAt, Wallet owner) {
     long id = app.value().longValueExact();
+    count(app);
     set(next(), apps.getApp(app), Structs.namedApp(id, name, createdAt, owner));
   }
 
@@ -319,6 +323,11 @@ final class SimulatedChain {
   /** Before time begins, what is set has always been so. */
   private long next() {
     return timeline.now() == 0 ? 0 : head() + 1;
+  }
+
+  private void count(AppId app) {
+    BigInteger before = AbiReader.of(at(apps.appCount().data(), next()).orElseThrow()).number(0);
+    set(next(), apps.appCount(), Structs.word(before.max(app.value())));
   }
 
   private void set(long block, ContractRead read, String result) {

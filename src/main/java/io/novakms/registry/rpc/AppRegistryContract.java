@@ -18,6 +18,16 @@ public record AppRegistryContract(Wallet address) {
     return read("getApp", new Uint256(app.value()));
   }
 
+  /** Answered with the highest app id by this project's registry; the platform's reverts. */
+  public ContractRead appCount() {
+    return read("appCount");
+  }
+
+  /** Answered with the highest app id by the platform's registry; this project's reverts. */
+  public ContractRead getAppCount() {
+    return read("getAppCount");
+  }
+
   /** Answered with the struct {@code Version}. */
   public ContractRead getVersion(AppId app, BigInteger version) {
     return read("getVersion", new Uint256(app.value()), new Uint256(version));
