@@ -243,8 +243,9 @@ def test_setting_that_cannot_be_honoured_is_an_error(more: dict[str, str], messa
 
 def test_argument_needs_a_pin_and_a_registry(nodes: list[MockNode]) -> None:
     urls = [nodes[0].node.url]
+    registry = Registry(ZERO, KMS_APP, "http://127.0.0.1:9")
 
     with pytest.raises(ValueError, match="fallback_nodes needs a pin"):
-        NovaKms.nodes(Registry(ZERO, KMS_APP), cluster_key="none", fallback_nodes=urls)
+        NovaKms.nodes(registry, cluster_key="none", fallback_nodes=urls)
     with pytest.raises(ValueError, match="Registry"):
         NovaKms.nodes([nodes[0].node], cluster_key=CLUSTER_KEY.address, fallback_nodes=urls)

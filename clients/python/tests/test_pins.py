@@ -150,7 +150,7 @@ def test_variable_pins_a_client_from_any_constructor(
 def test_nodes_from_the_registry_need_a_pin_or_none(
     app: AppKeys, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    registry = Registry(OTHER_KEY.address, 1)
+    registry = Registry(OTHER_KEY.address, 1, "http://127.0.0.1:9")
 
     with pytest.raises(ValueError, match=f"{SETTING} is not set.*nova-kms app-env.*'none'"):
         NovaKms.nodes(registry, app)

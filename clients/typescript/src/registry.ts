@@ -19,7 +19,6 @@ import { FULL, ReadingSchedule, Results, ROUTINE, type Extent } from './readings
 import { mapLimited, Slots, type Slot } from './slots.js';
 import { readUrl } from './urls.js';
 
-const HELIOS_URL = 'http://127.0.0.1:18545';
 const FIRST_PAUSE_MS = 1000;
 const LONGEST_PAUSE_MS = 8000;
 const MAX_VERSIONS = 100_000n;
@@ -45,8 +44,8 @@ export interface RegistryOptions {
   address: string;
   /** The app that the nodes are instances of. */
   kmsAppId: bigint | number | string;
-  /** A chain provider that you trust. The default is the enclave's light client. */
-  rpcUrl?: string;
+  /** A chain provider that you trust. */
+  rpcUrl: string;
   /** A PEM file with the provider's certificate authority, if it is not a public one. */
   caFile?: string;
   /** Whether the public authorities are trusted beside those in `caFile`. */
@@ -98,7 +97,7 @@ export class Registry implements Directory {
   #nodes: readonly Node[] = [];
   #reading: Reading = { instances: [], versions: [] };
 
-  constructor({ address, kmsAppId, rpcUrl = HELIOS_URL, caFile, trustsPublic }: RegistryOptions) {
+  constructor({ address, kmsAppId, rpcUrl, caFile, trustsPublic }: RegistryOptions) {
     this.#address = readAddress('address', address);
     this.#appId = readUnsigned('kmsAppId', kmsAppId);
     this.#listCall = callData('getActiveInstances(uint256)', this.#appId);

@@ -17,7 +17,7 @@ for (const timeoutMs of [5000, 10_000, 30_000]) {
       askedAt.add(now);
       return Promise.resolve({ status: 503, json: {} });
     });
-    const registry = new Registry({ address: ZeroAddress, kmsAppId: 1 });
+    const registry = new Registry({ address: ZeroAddress, kmsAppId: 1, rpcUrl: 'http://127.0.0.1:9' });
 
     await assert.rejects(registry.nodes(new Deadline(timeoutMs), Infinity), Unavailable);
 

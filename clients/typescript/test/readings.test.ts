@@ -48,7 +48,7 @@ function start(t: TestContext, count: number) {
     await new Promise(setImmediate);
     return { status: 200, json: { result: fault ?? AbiCoder.defaultAbiCoder().encode([type], [value]) } };
   });
-  const registry = new Registry({ address: ZeroAddress, kmsAppId: 1 });
+  const registry = new Registry({ address: ZeroAddress, kmsAppId: 1, rpcUrl: 'http://127.0.0.1:9' });
   const numbersAfter = async (ms: number, maxAgeMs = Infinity) => {
     chain.now += ms;
     const nodes = await registry.nodes(new Deadline(60_000), maxAgeMs);

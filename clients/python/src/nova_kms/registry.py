@@ -21,9 +21,6 @@ from .request import Deadline, Node
 from .runtime import Slot, Slots, TimeUp, gather, sleep, within
 from .transport import Http, check_url, origin, way_to
 
-HELIOS_URL = "http://127.0.0.1:18545"
-"""Where an enclave's own light client of the chain listens."""
-
 _PAUSE = 1.0
 _MAX_DOUBLINGS = 3
 _ACTIVE = 0
@@ -110,7 +107,7 @@ class Registry:
         self,
         address: str,
         kms_app_id: int,
-        rpc_url: str = HELIOS_URL,
+        rpc_url: str,
         *,
         ca: str | os.PathLike[str] | None = None,
         trusts_public: bool = False,
