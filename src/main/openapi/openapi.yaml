@@ -3545,6 +3545,7 @@ components:
         below:
           description: Asks for the secrets with a policy that are older than this generation.
           $ref: "#/components/schemas/Generation"
+        admins: {description: Asks for the app's admins., type: boolean}
         bound:
           description: The request and its signer.
           $ref: "#/components/schemas/BoundRequest"
@@ -3593,6 +3594,10 @@ components:
         pending:
           description: After a change, the members that have not confirmed it. It is stored anyway.
           type: array
+          items: {type: string}
+        admins:
+          description: If asked for, the wallets that the app has named, or null if it has no list.
+          type: [array, "null"]
           items: {type: string}
         old_secrets:
           description: If the request has `below`, the names of the older secrets with a policy.

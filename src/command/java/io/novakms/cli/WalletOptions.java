@@ -41,7 +41,7 @@ public final class WalletOptions {
   }
 
   /** Returns the value of {@code --key}, whatever the environment names. */
-  Optional<Path> typedFile() {
+  public Optional<Path> typedFile() {
     return Optional.ofNullable(file);
   }
 

@@ -19,7 +19,19 @@ public final class AdminList {
   /** The key under which the app stores it. */
   public static final String KEY = "nova-kms/admins";
 
+  /** About 45 addresses. An app must not be able to write long lines into the audit log. */
+  private static final int MAX_LOGGED_BYTES = 2_048;
+
   private AdminList() {}
+
+  /** Returns the audit log's description of a new value. It quotes nothing but addresses. */
+  public static String describe(byte[] stored) {
+    if (stored.length > MAX_LOGGED_BYTES) {
+      return "admins: too long to log, with " + stored.length + " bytes";
+    }
+    List<String> addresses = parse(stored).orElse(Set.of()).stream().map(Wallet::address).toList();
+    return "admins: " + (addresses.isEmpty() ? "nobody" : String.join(" ", addresses));
+  }
 
   /** Returns the value that names {@code admins}. */
   public static byte[] encode(List<Wallet> admins) {

@@ -9,6 +9,7 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.attestation.EnclaveKey;
+import io.novakms.auth.AdminList;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Hpke;
 import io.novakms.handover.HybridOffer;
@@ -105,6 +106,24 @@ class AuditEventsTest extends ServedApp {
             "erasable_key.erase ok " + key,
             "data.delete ok " + key,
             "erasable_key.delete ok " + key);
+  }
+
+  @Test
+  void changeOfTheAdminsNamesTheNewListAndNoOtherContent() {
+    String first = "0x" + "12".repeat(20);
+    String second = "0x" + "34".repeat(20);
+
+    write("nova-kms/admins", "[\"%s\", \"%s\"]".formatted(first, second));
+    write("nova-kms/admins", "[\"hunter2\"]");
+    delete("nova-kms/admins");
+
+    assertThat(log.events())
+        .extracting(e -> words(e, "event", "detail"))
+        .containsExactly(
+            "data.write admins: " + first + " " + second,
+            "data.write admins: nobody",
+            "data.delete admins: the owner");
+    assertThat(AdminList.describe(new byte[2_049])).contains("too long to log");
   }
 
   @Test

@@ -4,34 +4,37 @@ import io.novakms.auth.AdminList;
 import io.novakms.caller.CallException;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.cli.WalletOptions;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * {@code nova-kms secret admins}. Only an app can name its admins, so it uses an instance's keys.
- */
+/** {@code nova-kms secret admins}. Only an app can name its admins, but people may list them. */
 @Command(
     name = "admins",
     description = {
       "Show or replace the wallets that may set an app's secrets.",
-      "Named admins replace the app's owner. Only the app can name them, so this command needs the"
-          + " keys of one of its instances."
+      "Named admins replace the app's owner. Only the app can name them, so a change needs the"
+          + " keys of one of its instances. The owner, admins and operators can list them with --key."
     },
     footer = {
-      "  nova-kms secret admins --app 2 --app-keys shop",
+      "  nova-kms secret admins --app 2 --key owner.json",
       "  nova-kms secret admins 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed --app 2 --app-keys shop"
     })
 public final class AdminsCommand extends AppCommand {
@@ -54,6 +57,39 @@ public final class AdminsCommand extends AppCommand {
       names = "--reset",
       description = "Delete the list, which makes the app's owner its admin.")
   private boolean reset;
+
+  @Mixin private WalletOptions wallet;
+
+  @Override
+  protected ExitCode run() {
+    boolean isChange = admins != null || reset;
+    if (isChange && wallet.typedFile().isPresent()) {
+      throw new ToolException(
+          "Only the app can name its admins. Use an instance's --app-keys instead of --key");
+    }
+    boolean hasOnlyWallet = keyDirectory().isEmpty() && wallet.file().isPresent();
+    if (isChange || wallet.typedFile().isEmpty() && !hasOnlyWallet) {
+      return super.run();
+    }
+    try (ClusterNodes nodes = nodesForPerson()) {
+      showToPerson(nodes.asPerson(wallet.load()));
+    }
+    return ExitCode.OK;
+  }
+
+  private void showToPerson(ClusterCaller nodes) {
+    Optional<ObjectNode> request = Optional.of(Output.object().put("admins", true));
+    JsonNode named = nodes.call("POST", "/apps/" + app + "/locks/list", request).path("admins");
+    if (named.isMissingNode()) {
+      throw new ToolException(
+          "A node of release 2.0.0 answered, which shows admins only to the app. Upgrade all"
+              + " nodes, or use an instance's --app-keys");
+    }
+    show(
+        Optional.of(named)
+            .filter(list -> !list.isNull())
+            .map(list -> list.toString().getBytes(StandardCharsets.UTF_8)));
+  }
 
   @Override
   boolean removesAccess() {

@@ -67,8 +67,7 @@ abstract class AppCommand extends Subcommand {
   /** Finds the nodes, does the work once, and closes the connections. */
   final void callCluster() {
     Path directory =
-        Optional.ofNullable(keys)
-            .or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"))
+        keyDirectory()
             .orElseThrow(
                 () ->
                     new ToolException(
@@ -87,6 +86,16 @@ abstract class AppCommand extends Subcommand {
               .attesting(
                   () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
     }
+  }
+
+  /** Returns the directory of the instance's keys, if the option or the environment names one. */
+  final Optional<Path> keyDirectory() {
+    return Optional.ofNullable(keys).or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"));
+  }
+
+  /** Finds the nodes for a person's calls. The caller closes the result. */
+  final ClusterNodes nodesForPerson() {
+    return new ClusterNodes(cluster, pin.of(cluster));
   }
 
   private URI capsule() {

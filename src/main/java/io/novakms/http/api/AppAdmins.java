@@ -87,6 +87,14 @@ public class AppAdmins {
     }
   }
 
+  /** Returns the admins that an active app has named; empty if its owner is the only admin. */
+  Optional<Set<Wallet>> named(VerifiedSecret secret, AppId app) {
+    requireActive(app);
+    return reads
+        .read(secret, app, AdminList.KEY)
+        .map(list -> AdminList.parse(open(secret, app, list)).orElse(Set.of()));
+  }
+
   /** As {@link #require}, but also admits the app's owner and the cluster's operators. */
   void requireManager(VerifiedSecret secret, AppId app, Wallet wallet) {
     if (isOperator(wallet)) {

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.auth.AdminList;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
@@ -293,6 +294,8 @@ public class AppData {
     if (write.key().startsWith(ErasableKeys.PREFIX)) {
       boolean erases = ErasableKeys.isErased(write.value());
       request.audit().alsoAs(erases ? "erasable_key.erase" : "erasable_key.create");
+    } else if (write.key().equals(AdminList.KEY)) {
+      request.audit().detail(AdminList.describe(write.value()));
     }
     return request.grant().map(write::ofHolder).orElse(write);
   }
@@ -373,6 +376,8 @@ public class AppData {
     DataDeleteRequest deletion = request.grant().map(asked::ofHolder).orElse(asked);
     if (deletion.key().startsWith(ErasableKeys.PREFIX)) {
       request.audit().alsoAs("erasable_key.delete");
+    } else if (deletion.key().equals(AdminList.KEY)) {
+      request.audit().detail("admins: the owner");
     }
     request.requireChain("a deletion");
     Optional<Stamping> plain =

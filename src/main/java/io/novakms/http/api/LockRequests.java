@@ -5,6 +5,7 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.grant.Right;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
+import io.novakms.http.message.Json;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.KeyLocks.Changed;
@@ -63,6 +64,14 @@ public class LockRequests {
       List<String> names = oldSecrets(request, below);
       request.reserveTexts(names.stream().mapToLong(String::length).sum());
       names.forEach(response.putArray("old_secrets")::add);
+    }
+    if (new Fields(request.body()).flag("admins")) {
+      Optional<List<String>> named =
+          admins
+              .named(request.secret(), app(request))
+              .map(wallets -> wallets.stream().map(Wallet::address).toList());
+      request.reserveTexts(named.toString().length());
+      response.set("admins", named.map(Json::tree).orElse(response.nullNode()));
     }
     return response;
   }

@@ -288,6 +288,27 @@ class SecretCommandTest {
   }
 
   @Test
+  void ownerListsTheAdminsWithoutAnInstancesKeysButCannotChangeThem() {
+    String admin = "0x" + "12".repeat(20);
+    assertThat(run(owner(), "admins").ok().out()).contains("named no admins");
+    run(instance(index), "admins", admin).ok();
+
+    assertThat(run(owner(), "admins", "--reset").err()).contains("--app-keys");
+    assertThat(run(instance(index), "admins", "--reset", "--key=a").err()).contains("Only the app");
+    assertThat(run(owner(), "admins").ok().out().lines()).containsExactly(admin);
+
+    app.put("nova-kms/admins", "malformed".getBytes(UTF_8), 0);
+    assertThat(run(owner(), "admins").ok().err()).contains("No wallet");
+  }
+
+  @Test
+  void strangerCannotListTheAdmins() throws IOException {
+    Path key = Files.writeString(directory.resolve("stranger.key"), "77".repeat(32));
+
+    assertThat(run(instance(index), "admins", "--key", key).err()).contains("not an admin");
+  }
+
+  @Test
   void adminsStayUnchangedAfterAnotherAppsKeysOrAnInvalidAddress() {
     String admin = "0x" + "12".repeat(20);
     app.put("nova-kms/admins", "malformed".getBytes(UTF_8), 0);
