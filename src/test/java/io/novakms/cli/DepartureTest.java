@@ -105,6 +105,7 @@ class DepartureTest {
     Files.writeString(
         directory.resolve("custody.json"), cluster.nodes().get(0).get("/custody/copy"));
     eventually("nova-kms secret set kept --app 2 --key owner.key");
+    eventually("nova-kms key disable payments --unused --app 2 --key owner.key");
     book.run("nova-kms node status --node $url --key owner.key").ok();
     book.run("nova-kms custodian check custody.json --key leaver.pem").ok();
   }
@@ -121,6 +122,8 @@ class DepartureTest {
       node.stop();
       node.start(settings).awaitGate("open");
     }
+    assertThat(book.run("nova-kms derive payments --app-keys shop").err()).contains("disabled");
+    book.commands("Their locks").forEach(this::eventually);
     book.commands("A share").forEach(this::eventually);
   }
 
@@ -143,6 +146,7 @@ class DepartureTest {
     String give = "nova-kms custodian give --key leaver.pem --node $url --rpc $rpc --rehearse ";
     assertThat(book.run(give + "custody.json").err()).contains("outdated", "nothing was sent");
     assertThat(book.run(give + "custody-1.json").err()).contains("no share");
+    book.run("nova-kms derive payments --generation 0 --app-keys shop").ok();
     // The scripted user types "yes" at every prompt, also for a secret's value.
     assertThat(book.run("nova-kms kv get nova-kms/secrets/kept --app-keys shop").ok().out())
         .isEqualTo("yes");
