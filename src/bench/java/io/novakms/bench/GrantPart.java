@@ -30,6 +30,10 @@ final class GrantPart implements Part {
       for (int i = 0; i < 100; i++) {
         operations.addObject().put("op", "derive").put("path", "user/" + i);
       }
+      // Only every second request runs a holder's code, so it takes longer to be compiled.
+      for (int round = 0; round < 3; round++) {
+        compare(stage, holder, new Report(), "/kms/derive", derive);
+      }
       compare(stage, holder, report, "/kms/derive", derive);
       compare(stage, holder, report, "/kms/sign", sign);
       compare(stage, holder, report, "/kms/batch", batch);

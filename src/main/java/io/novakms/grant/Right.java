@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * @param isPrefix whether the right covers every name that starts with {@code name}
  */
 public record Right(Kind kind, String name, boolean isPrefix) {
-  /** The clients' own names, and the wallet of the Capsule runtime. */
-  private static final List<String> RESERVED = List.of("nova-kms/", "wallet/eth/app/");
+  private static final String CLIENTS = "nova-kms/";
+  private static final String RUNTIME_WALLET = "wallet/eth/app/";
 
   /** What a right allows. */
   public enum Kind {
@@ -75,7 +75,7 @@ public record Right(Kind kind, String name, boolean isPrefix) {
     if (isReserved(name)) {
       throw new IllegalArgumentException(
           "no right reaches names under "
-              + String.join(" or ", RESERVED)
+              + (CLIENTS + " or " + RUNTIME_WALLET)
               + ". Secrets need 'secret:NAME', and ciphertexts 'encrypt' or 'decrypt'");
     }
     if ((kind == Kind.SECRET || kind == Kind.SET_SECRET) && !name.isEmpty()) {
@@ -85,7 +85,7 @@ public record Right(Kind kind, String name, boolean isPrefix) {
 
   /** Returns whether no right covers {@code name}, whatever its pattern. */
   static boolean isReserved(String name) {
-    return RESERVED.stream().anyMatch(name::startsWith);
+    return name.startsWith(CLIENTS) || name.startsWith(RUNTIME_WALLET);
   }
 
   /** Returns whether this right allows {@code wanted} for {@code target}. */

@@ -44,7 +44,12 @@ public record Rights(List<Right> all) {
 
   /** Returns whether one of these rights covers {@code needed}, whose name is literal. */
   public boolean cover(Right needed) {
-    return all.stream().anyMatch(right -> right.covers(needed.kind(), needed.name()));
+    for (Right right : all) {
+      if (right.covers(needed.kind(), needed.name())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether {@code read} or {@code secret} covers {@code key}, so that lists show it. */
