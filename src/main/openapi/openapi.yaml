@@ -2625,6 +2625,7 @@ components:
           anyOf:
             - {type: string, enum: [unreachable, timed_out, refused, untrusted, too_large, garbled]}
             - {type: "null"}
+        fault_detail: {description: The same in words, type: [string, "null"]}
     ConsoleMember.PushView:
       description: How far pushes have come.
       type: object
@@ -5749,6 +5750,12 @@ components:
       required: [served, code, why]
       properties:
         served: {description: Whether it is, type: boolean}
+        partial:
+          description: >-
+            Whether only some such requests fail: writes that need room in a full store, which is
+            not `served`, or reads of absent keys, while others are. Since 3.0.0
+          type: boolean
+        summary: {description: The outcome in a few words. Since 3.0.0, type: string}
         code:
           description: The reason of a closed gate, the code of a finding, or another cause
           type: [string, "null"]
@@ -6298,6 +6305,9 @@ components:
           description: The number of its record in decimal; null if the record can't be read
           type: [string, "null"]
         url: {description: Its registered URL, type: [string, "null"]}
+        rejection:
+          description: Why this node declines its certificate, address or record. Since 3.0.0
+          type: [string, "null"]
     LockPageRequest:
       description: Asks for a page of the member's records of locks.
       type: object

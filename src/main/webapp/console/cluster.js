@@ -16,15 +16,6 @@ const STATES = {
   unknown: ['s-none', 'Unknown'],
 };
 
-const FAULTS = {
-  unreachable: 'no connection',
-  timed_out: 'no answer in time',
-  refused: 'it refused to answer',
-  untrusted: 'another node answers there',
-  too_large: 'its answer is too large',
-  garbled: 'its response is not a status',
-};
-
 /** A longer list is cut by the node. */
 const MOST_SHOWN = 199;
 
@@ -58,6 +49,16 @@ export const holdsSecret = (member) =>
 export function progressOf({ state, push }) {
   if (push?.overdue) return `${count(push.lag)} behind`;
   return push && state === 'open' ? 'in step' : null;
+}
+
+/**
+ * Says whether the member at place `i` sees another at `j`.
+ *
+ * @returns {?boolean} null if it does not say, or if it is this node and has not asked
+ */
+export function sightOf(members, i, j) {
+  const isUnasked = members[i].self && members[j].state === 'unknown';
+  return i === j || isUnasked ? null : members[i].sees?.includes(j) ?? null;
 }
 
 /** Shows the members of `state`. */
@@ -110,7 +111,7 @@ function lastPush(push, now) {
 }
 
 /** Whether the registry was last read more than a lease ago. */
-const isStale = (state) => state.chain.age_ms > state.gate.lease_ms;
+export const isStale = (state) => state.chain.age_ms > state.gate.lease_ms;
 
 const keyOf = (member) => (member.self ? 'self' : member.wallet);
 
@@ -170,12 +171,13 @@ function fill(row, member, i, { cluster: { members }, node, chain }) {
   text(row.program, member.attestation ? `program: ${bounded(member.attestation)}` : '');
   reicon(row.mark, symbol, kind);
   text(row.gate, word);
-  text(row.why, member.reason?.replaceAll('_', ' ') ?? FAULTS[member.probe?.fault] ?? '');
+  text(row.why, member.reason?.replaceAll('_', ' '));
   const holds = holdsSecret(member);
   reicon(row.key, holds ? 's-key' : 's-keyless', holds ? 'held' : 'none');
   text(row.secret, holds === null ? 'unknown' : holds ? member.secret : 'none');
-  text(row.sees, member.sees ? `${member.sees.length} of ${members.length - 1}` : '–');
-  attr(row.sees.parentElement, 'data-less', member.sees && member.sees.length < members.length - 1 ? '' : null);
+  const sights = members.map((_, j) => sightOf(members, i, j)).filter((sees) => sees !== null);
+  text(row.sees, member.sees && (sights.length > 0 || members.length === 1) ? `${sights.filter(Boolean).length} of ${sights.length}` : '–');
+  attr(row.sees.parentElement, 'data-less', sights.includes(false) ? '' : null);
   const push = member.push;
   text(row.lag, progressOf(member) ?? '–');
   attr(row.lag.parentElement, 'data-less', push?.overdue ? '' : null);
@@ -187,7 +189,8 @@ function fill(row, member, i, { cluster: { members }, node, chain }) {
 /** Returns a peer's causes in full. This node's causes are under the headline. */
 function troubleOf({ self, verdict, probe, push }) {
   const pushes = push?.failure && !probe?.fault && `Pushes to it fail: ${bounded(push.failure_detail)}.`;
-  return [verdict && !self && causes(verdict), pushes].filter(Boolean).join(' ');
+  const silence = probe?.fault_detail && `No status: ${bounded(probe.fault_detail)}.`;
+  return [verdict && !self && causes(verdict), silence, pushes].filter(Boolean).join(' ');
 }
 
 /** The first of `total` instances whose record has to be looked at, each with the reason. */

@@ -1,5 +1,6 @@
 // Chain, store, master secret and cluster at a glance, and what this node is.
 
+import { isStale } from './cluster.js';
 import { $, attr, make, text } from './dom.js';
 import { ago, bytes, count, hostOf, place, some, span } from './format.js';
 
@@ -59,7 +60,7 @@ export function renderFacts(state) {
     : state.gate.open ? 'its hash matches the chain' : 'not verified while closed');
   text($('secret-generation'), generationLine(secret, journal));
 
-  text($('cluster-open'), openLine(state));
+  text($('cluster-open'), tally(state, 'open', (member) => (TELLING.has(member.state) ? member.state === 'open' : null)));
   const behind = cluster.members.filter((member) => member.push?.overdue).length;
   text($('cluster-step'), cluster.members.length === 1 ? (chain.block === null ? 'the registry was not read yet' : 'no other member')
     : !cluster.members.some((member) => member.push) ? 'nothing pushed to peers yet'
@@ -80,31 +81,41 @@ function generationLine({ generation, rotation }, journal) {
 /** The list of nodes begins with this one, even if it is not registered. */
 const membersOf = (cluster, node) => cluster.members.slice(node.is_operator ? 0 : 1);
 
-/** How many nodes are open, as far as that is known: of one that can't be asked it is not. */
-function openLine({ cluster, chain, node }) {
-  if (chain.block === null) return 'Not known yet';
-  const members = membersOf(cluster, node);
-  const open = members.filter((member) => member.state === 'open').length;
-  const told = members.filter((member) => TELLING.has(member.state)).length;
-  return told === cluster.total ? `${open} of ${cluster.total} open` : `${open} open, ${count(cluster.total - told)} not known`;
+/** Counts the members for which `answerOf` returns true, apart from those for which it returns null. */
+function tally({ cluster, chain, node }, word, answerOf) {
+  const told = membersOf(cluster, node).map(answerOf).filter((answer) => answer !== null);
+  if (chain.block === null || told.length === 0) return 'Not known';
+  const yes = count(told.filter(Boolean).length);
+  return told.length === cluster.total ? `${yes} of ${count(cluster.total)} ${word}` : `${yes} ${word}, ${count(cluster.total - told.length)} not known`;
+}
+
+/** Says that the copies are equal only if every member is known to be level with this node. */
+function copiesLine(state) {
+  const { replication: now, cluster: { members, total }, gate } = state;
+  if (!(gate.open || gate.reason === 'drained') || isStale(state)) return 'Not compared';
+  if (total === 1) return 'No other node';
+  const behind = members.filter((member) => member.vouches === false || member.push?.overdue).length;
+  const compared = members.filter((member) => member.vouches && (member.state === 'open' || member.reason === 'drained'));
+  const uncompared = Math.max(now.uncompared_peers, total - compared.length);
+  return behind > 0 ? `${some(behind, 'node')} behind`
+    : uncompared > 0 ? `${count(uncompared)} not compared`
+    : now.differing_peers > 0 ? `Syncing with ${some(now.differing_peers, 'node')}` : 'No differences';
 }
 
 /** How apps depend on the other nodes, and whether all hold the same. */
-function renderReplication({ replication: now, cluster, node }) {
+function renderReplication(state) {
+  const { replication: now, cluster } = state;
   text($('writes-waiting'), `${count(now.waiting_writes)} waiting`);
   text($('writes-refused'), now.not_replicated_writes === 0 ? 'none refused since the start'
     : `${count(now.not_replicated_writes)} refused: too few nodes`);
   text($('reads-waiting'), `${count(now.waiting_reads)} waiting`);
   text($('reads-undecided'), now.undecided_reads === 0 ? 'none undecided since the start'
     : `${count(now.undecided_reads)} undecided`);
-  const caughtUp = membersOf(cluster, node).filter((member) => member.vouches).length;
-  text($('caught-up'), `${count(caughtUp)} of ${count(cluster.total)} caught up`);
+  text($('caught-up'), tally(state, 'caught up', (member) => member.vouches));
   text($('caught-up-awaited'), cluster.members[0].vouches ? 'this node has caught up'
     : now.total_awaited === 0 ? 'this node has not caught up'
     : `this node waits for ${now.total_awaited > 3 ? some(now.total_awaited, 'node') : now.awaited.map((wallet) => nameOf(wallet, cluster)).join(', ')}`);
-  text($('copies'), cluster.members.length === 1 ? 'No other node'
-    : now.uncompared_peers > 0 ? `${count(now.uncompared_peers)} not compared`
-    : now.differing_peers > 0 ? `Syncing with ${some(now.differing_peers, 'node')}` : 'No differences');
+  text($('copies'), copiesLine(state));
   text($('copies-repaired'), `${some(now.repaired_records, 'record')} repaired here${now.differing_peers > 0 ? '; syncing is normal while apps write' : ''}`);
 }
 

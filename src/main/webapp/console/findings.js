@@ -6,6 +6,8 @@ import { $, attr, icon, make, show } from './dom.js';
 
 let shown = null;
 
+$('unfold').addEventListener('click', () => attr($('unfold'), 'aria-expanded', $('unfold').ariaExpanded !== 'true'));
+
 /**
  * Lists the findings under the gate.
  *

@@ -4,7 +4,7 @@ const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-const MAX_TEXT = 300;
+const MAX_TEXT = 1600;
 
 /** 1,042; a dash where it isn't known. */
 export const count = (n) => (n === null || n === undefined ? '–' : n.toLocaleString('en'));

@@ -1,6 +1,6 @@
 // The gate under the verdict: since when it is open or closed, why, what to do, and its lease.
 
-import { $, attr, show, text } from './dom.js';
+import { $, attr, make, show, text } from './dom.js';
 import { bounded, span, timeOfDay } from './format.js';
 import { REASONS, commandFor } from './reasons.js';
 
@@ -22,17 +22,25 @@ export function renderReason(state) {
     : 'the latest tick could not verify this node; the gate closes when the lease ends, unless a tick succeeds first';
   text($('reason-code'), code);
   text($('reason-means'), sentence(means));
-  text($('reason-do'), sentence(known?.todo ?? 'see the documentation of that version'));
+  const awaitsChain = code === 'drained' && isInGrace(gate);
+  text($('reason-do'), sentence(awaitsChain ? 'restore the providers in NODE_URL first, because resuming over HTTP needs the chain'
+    : known?.todo ?? 'see the documentation of that version'));
   const url = PLAIN_URL.test(node.url) ? node.url : 'URL';
   const [label, command] = commandFor(code);
   const words = { URL: url, WALLET: WALLET.test(node.tee_wallet) ? node.tee_wallet : 'WALLET' };
-  text($('reason-label'), label);
-  text($('reason-command'), command.replace(/URL|WALLET/g, (name) => words[name]));
+  text($('reason-label'), awaitsChain ? 'Once the chain can be read:' : label);
+  showCommand(command.replace(/URL|WALLET/g, (name) => words[name]));
   // The verdict has the same detail, but not the progress of a drain.
   const detail = sentence(bounded(gate.detail) ?? '');
   const isShown = [state.verdict.keys.why, state.verdict.caution].some((shown) => shown?.includes(detail));
   show($('reason-seen').parentElement, detail !== '' && !isShown);
   text($('reason-seen'), detail);
+}
+
+/** Gives each word a box, so that no line ends inside an option. */
+function showCommand(command) {
+  if ($('reason-command').textContent === command) return;
+  $('reason-command').replaceChildren(...command.split(/( )/).map((part) => (part === ' ' ? part : make('span', {}, part))));
 }
 
 /** Shows what changes by itself between two answers: ages, and the lease that runs out. */

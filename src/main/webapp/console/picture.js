@@ -1,7 +1,7 @@
 // The cluster as a picture: who sees whom, who holds the secret, who lags behind.
 
 import { $, attr, draw, make, text } from './dom.js';
-import { MAX_NAMED, holdsSecret, progressOf, standingOf } from './cluster.js';
+import { MAX_NAMED, holdsSecret, progressOf, sightOf, standingOf } from './cluster.js';
 import { count, hostOf, place, some } from './format.js';
 
 const WIDTH = 460;
@@ -18,18 +18,12 @@ export function renderPicture(state) {
   const now = JSON.stringify([total, state.chain.block === null, facts]);
   if (now === drawn) return;
   drawn = now;
-  const sight = sightOf(members);
+  const sight = (i, j) => sightOf(members, i, j);
   const layout = layOut(members.length);
   attr($('picture'), 'viewBox', `0 0 ${WIDTH} ${layout.height}`);
   $('edges').replaceChildren(...edges(members, sight, layout));
   $('nodes').replaceChildren(...members.map((member, i) => node(member, i, layout)));
   describe(members, sight, state);
-}
-
-/** Whether i sees j: true, false, or null where i does not say. */
-function sightOf(members) {
-  const seen = members.map((member) => (member.sees ? new Set(member.sees) : null));
-  return (i, j) => (seen[i] === null ? null : seen[i].has(j));
 }
 
 /** Everybody on a circle, this node on top; a single one in the middle. */
@@ -154,12 +148,9 @@ const lagWords = (member) => (progressOf(member) ? `, ${progressOf(member)}` : '
 /** The picture in words: for those who can't see it, and a summary for all others. */
 function describe(members, sight, { cluster, chain, node: self }) {
   const others = (i) => members.map((_, j) => j).filter((j) => j !== i);
-  const telling = members.map((_, i) => i).filter((i) => sight(i, i) !== null);
-  const silent = members.map((_, i) => i).filter((i) => sight(i, i) === null);
-  const unseen = members.map((_, j) => j).filter((j) => {
-    const witnesses = telling.filter((i) => i !== j);
-    return witnesses.length > 0 && witnesses.every((i) => sight(i, j) === false);
-  });
+  const telling = members.map((_, i) => i).filter((i) => others(i).some((j) => sight(i, j) !== null));
+  const silent = members.map((_, i) => i).filter((i) => members.length > 1 && !telling.includes(i));
+  const unseen = members.map((_, j) => j).filter((j) => members.length > 1 && others(j).every((i) => sight(i, j) === false));
   const named = (places) => hosts(members, places);
   const lines = [];
   if (unseen.length > 0) lines.push(`No node sees ${named(unseen)}.`);
@@ -167,10 +158,12 @@ function describe(members, sight, { cluster, chain, node: self }) {
     const blind = others(i).filter((j) => sight(i, j) === false && !unseen.includes(j));
     if (blind.length > 0) lines.push(`${named([i])} does not see ${named(blind)}.`);
   }
+  const summary = lines.length > 0 ? 'Not all nodes see each other:'
+    : silent.length > 0 ? 'Some connections are not known:' : `All ${count(members.length)} nodes see each other.`;
   if (silent.length > 0) lines.push(`It is not known which nodes ${named(silent)} can see.`);
   text($('picture-line'), members.length === 1
     ? aloneLine(cluster.total - (self.is_operator ? 1 : 0), chain)
-    : lines.length === 0 ? `All ${count(members.length)} nodes see each other.` : 'Not all nodes see each other:');
+    : summary);
   const list = $('picture-list');
   const more = lines.length - MAX_LINES;
   const shown = more > 0 ? [...lines.slice(0, MAX_LINES), `And ${some(more, 'more line')} like these.`] : lines;

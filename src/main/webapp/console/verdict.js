@@ -3,17 +3,10 @@
 import { $, attr, icon, make, reicon, show, text } from './dom.js';
 import { place } from './format.js';
 
-/** @typedef {{served: boolean, code: ?string, why: ?string}} Outcome */
+/** @typedef {{served: boolean, partial: boolean, summary: string, code: ?string, why: ?string}} Outcome */
 /** @typedef {{service: string, headline: string, keys: Outcome, reads: Outcome, writes: Outcome, conditional_writes: ?Outcome, payments: ?Outcome, locks: ?Outcome, caution: ?string}} Verdict */
 
-const KINDS = {
-  keys: 'Keys',
-  reads: 'Reads',
-  writes: 'Writes',
-  conditional_writes: 'Conditional writes',
-  payments: 'Payments',
-  locks: 'Locks',
-};
+const KINDS = ['keys', 'reads', 'writes', 'conditional_writes', 'payments', 'locks'];
 
 /** The tab's icon and the gate's bars for each extent of service. */
 const PICTURES = { full: ['open', 'up'], limited: ['limited', 'half'], none: ['closed', 'down'] };
@@ -29,13 +22,13 @@ fetch(unknownIcon)
   .catch(() => { /* The icon's address remains. */ });
 
 /**
- * Returns why requests fail, each cause once. A member of release 2.0.0 judges only three kinds.
+ * Returns why requests fail, each sentence once. A member of release 2.0.0 judges only three kinds.
  *
  * @param {Verdict} verdict
  * @returns {string}
  */
 export const causes = (verdict) =>
-  [...new Set(Object.keys(KINDS).map((kind) => verdict[kind]?.why).filter(Boolean))].join(' ');
+  [...new Set(KINDS.flatMap((kind) => verdict[kind]?.why?.split(/(?<=\.) /) ?? []))].join(' ');
 
 /**
  * Shows the node's verdict.
@@ -43,14 +36,16 @@ export const causes = (verdict) =>
  * @param {{verdict: Verdict, node: {url: ?string}}} state the node's latest answer
  */
 export function renderVerdict({ verdict, node }) {
-  const [picture, bars] = PICTURES[verdict.service];
-  headline(verdict.headline, verdict.service, `icon-${picture}.svg`, bars, place(node.url));
-  const outcomes = Object.entries(KINDS).map(([kind, name]) => chip(kind, name, verdict[kind].served));
+  // A node with a caution is not shown in green.
+  const service = verdict.service === 'full' && verdict.caution !== null ? 'limited' : verdict.service;
+  const [picture, bars] = PICTURES[service];
+  headline(verdict.headline, service, `icon-${picture}.svg`, bars, place(node.url));
+  const outcomes = KINDS.map((kind) => chip(kind, verdict[kind]));
   show($('outcomes'), true);
   text($('causes'), causes(verdict));
   text($('caution'), verdict.caution);
   // The numbers in a cause change often, which must not interrupt a screen reader.
-  const gist = [verdict.headline, ...Object.keys(KINDS).map((kind) => verdict[kind].code), verdict.caution !== null];
+  const gist = [verdict.headline, ...KINDS.map((kind) => verdict[kind].code), verdict.caution !== null];
   speak(gist.join(), [`${verdict.headline}.`, ...outcomes, causes(verdict), verdict.caution].filter(Boolean).join(' '));
 }
 
@@ -78,16 +73,16 @@ function headline(word, service, picture, bars, host) {
 }
 
 /** Shows whether one kind of request is served, and returns that as a sentence. */
-function chip(kind, name, isServed) {
+function chip(kind, { served, partial, summary }) {
   if (!chips.has(kind)) {
     chips.set(kind, { mark: icon('s-none'), words: make('span') });
     $('outcomes').append(make('li', {}, chips.get(kind).mark, chips.get(kind).words));
   }
   const { mark, words } = chips.get(kind);
-  const outcome = `${name} ${isServed ? 'work' : 'fail'}`;
-  reicon(mark, isServed ? 's-ok' : 's-stopped', isServed ? 'ok' : 'stopped');
-  text(words, outcome);
-  return `${outcome}.`;
+  const look = partial ? 'failed' : served ? 'ok' : 'stopped';
+  reicon(mark, `s-${look}`, look);
+  text(words, summary);
+  return `${summary}.`;
 }
 
 function speak(gist, sentences) {

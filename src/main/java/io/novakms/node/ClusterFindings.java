@@ -5,9 +5,12 @@ import io.novakms.model.Reason;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerStatus;
+import io.novakms.peer.ServiceVerdict;
+import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.trust.LossRemedies;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -36,8 +39,10 @@ public final class ClusterFindings {
     WITHOUT_DATA,
     /** It serves and confirms reads, but holds no write, because of its disk. */
     DISK_FAULT,
-    /** It says that it serves, but does not accept the observer's writes. */
+    /** It says that it serves, but the observer's pushes to it fail. */
     REFUSING,
+    /** Its gate is open, but its verdict is that apps get nothing. */
+    REFUSING_APPS,
     /** It says that its gate is closed. */
     CLOSED,
     /** It is known not to answer. */
@@ -50,7 +55,8 @@ public final class ClusterFindings {
    * A member as one observer sees it.
    *
    * @param name its URL, or else its wallet
-   * @param reason the code of the reason if it is closed
+   * @param reason the code of the reason if it is closed or refuses apps. If it is down, any {@link
+   *     ClusterSnapshot#rejection}
    * @param isStarting see {@link NodeSnapshot#isStarting}
    * @param isInGrace whether it is in its grace period, so that it could not open after a restart
    */
@@ -66,10 +72,14 @@ public final class ClusterFindings {
       PeerDetails details = status.details();
       State ifOpen =
           ifOpen(details.isCaughtUp().orElse(true), details.hasLostData(), details.hasDiskFault());
+      Optional<String> refusal = details.verdict().flatMap(ServiceVerdict::keys).map(Refusal::code);
+      if (ifOpen == State.SERVING && refusal.isPresent()) {
+        ifOpen = State.REFUSING_APPS;
+      }
       return new Member(
           name,
           status.serviceAvailable() ? ifOpen : State.CLOSED,
-          details.reason().orElse("unknown"),
+          details.reason().or(() -> refusal).orElse("unknown"),
           details.isStarting(),
           details.isInGrace());
     }
@@ -87,9 +97,14 @@ public final class ClusterFindings {
           now.gate().graceLeft().isPresent());
     }
 
-    /** Describes a member that gave no status. */
-    public static Member silent(String name, boolean isKnownDown) {
-      return new Member(name, isKnownDown ? State.DOWN : State.UNKNOWN, "", false);
+    /** Describes a member that is known to give no status. */
+    public static Member down(String name, Optional<String> rejection) {
+      return new Member(name, State.DOWN, rejection.orElse(""), false);
+    }
+
+    /** Describes a member without a current status. */
+    public static Member unknown(String name) {
+      return new Member(name, State.UNKNOWN, "", false);
     }
 
     private static State ifOpen(boolean isCaughtUp, boolean hasLostData, boolean hasDiskFault) {
@@ -104,6 +119,10 @@ public final class ClusterFindings {
 
     private boolean isDrained() {
       return reason.equals(Reason.DRAINED.code());
+    }
+
+    private boolean isRejected() {
+      return state == State.DOWN && !reason.isEmpty();
     }
 
     private boolean isDamaged() {
@@ -124,8 +143,9 @@ public final class ClusterFindings {
         case CLOSED -> name + " is closed (" + reason + ")";
         case WITHOUT_DATA -> name + " has lost its data";
         case DISK_FAULT -> name + " can't write to its disk";
-        case REFUSING -> name + " does not accept this node's writes";
-        default -> name + " can't be reached";
+        case REFUSING -> name + " does not acknowledge this node's writes";
+        case REFUSING_APPS -> name + " refuses apps (" + reason + ")";
+        default -> name + " can't be reached" + (isRejected() ? " (" + reason + ")" : "");
       };
     }
 
@@ -153,7 +173,13 @@ public final class ClusterFindings {
   private List<Finding> all() {
     List<Finding> found = new ArrayList<>();
     List<Member> failed =
-        in(State.CLOSED, State.DOWN, State.WITHOUT_DATA, State.DISK_FAULT, State.REFUSING);
+        in(
+            State.CLOSED,
+            State.DOWN,
+            State.WITHOUT_DATA,
+            State.DISK_FAULT,
+            State.REFUSING,
+            State.REFUSING_APPS);
     List<Member> unknown = in(State.UNKNOWN);
     List<Member> behind = in(State.CATCHING_UP);
     int spare = members.size() - failed.size() - needed;
@@ -197,28 +223,37 @@ public final class ClusterFindings {
   private Finding failed(List<Member> failed, int spare) {
     List<String> steps = new ArrayList<>();
     boolean isDamage = failed.stream().anyMatch(Member::isDamaged);
+    long rejected = failed.stream().filter(Member::isRejected).count();
     if (isDamage) {
       steps.add(LossRemedies.step(true, failed.stream().anyMatch(Member::isAbsent)) + ".");
     } else if (!in(State.WITHOUT_DATA).isEmpty()) {
       // The usual advice, to remove a member that is gone, would not end the loss.
       steps.add(spare < 0 ? LossRemedies.step(false, !in(State.DOWN).isEmpty()) + "." : HEALS);
-    } else if (!in(State.DOWN).isEmpty()) {
+    } else if (in(State.DOWN).size() > rejected) {
       steps.add("Start the node, or repair the network." + ifGone(spare));
+    }
+    if (rejected > 0) {
+      steps.add("Correct the certificate, record or setting that the cause names.");
     }
     if (!in(State.DISK_FAULT).isEmpty()) {
       steps.add("Free space on the disk, or repair it. That node's page names the error.");
     }
     if (!in(State.REFUSING).isEmpty()) {
-      steps.add("The table of members and that node's log say why it refuses.");
+      steps.add("The table of members and that node's log say why.");
     }
+    int refusing = in(State.REFUSING_APPS).size();
+    if (refusing > 0) {
+      steps.add("The page of a node that refuses apps says what to do.");
+    }
+    boolean isOutage = members.stream().anyMatch(Member::isInGrace);
     long drained = failed.stream().filter(Member::isDrained).count();
     if (drained > 0) {
-      steps.add("End a drain with 'nova-kms node resume'.");
+      String first = isOutage ? "Restore the providers in NODE_URL. Then end" : "End";
+      steps.add(first + " a drain with 'nova-kms node resume'.");
     }
     if (!isDamage && in(State.CLOSED).size() > drained) {
       steps.add("A closed node's page and docs/reference/errors.md say what to do for its reason.");
     }
-    boolean isOutage = members.stream().anyMatch(Member::isInGrace);
     if (isOutage) {
       steps.add("Restart no node until the chain can be read.");
     } else if (spare <= 0) {
@@ -229,8 +264,14 @@ public final class ClusterFindings {
     if (noneServes()) {
       return Finding.critical("no_majority", summary, consequence(spare), nextStep);
     }
-    if (spare + drained < 0) {
+    if (spare + drained + refusing < 0) {
       return Finding.critical("no_majority", summary, margin(spare), nextStep);
+    }
+    if (refusing > 0) {
+      Finding.Severity severity =
+          spare + drained < 0 ? Finding.Severity.CRITICAL : Finding.Severity.WARNING;
+      String without = "Nodes that refuse apps may still store writes. Without them: ";
+      return new Finding("members_down", severity, summary, without + margin(spare), nextStep);
     }
     String condition =
         drained == 0 || isOutage ? "" : "Drained nodes still store writes. Once they stop: ";

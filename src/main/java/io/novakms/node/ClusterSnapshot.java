@@ -2,6 +2,8 @@ package io.novakms.node;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerKinds;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
@@ -95,6 +97,26 @@ public final class ClusterSnapshot {
   /** Returns how {@code peer} takes part in this node's majorities. */
   public Participation participation(PeerSnapshot peer) {
     return Participation.of(peer, push(peer.peer().wallet()));
+  }
+
+  /**
+   * Returns why this node declines to connect to a member, which may well be running: its
+   * certificate, its address or its record. Empty if it does not.
+   */
+  public Optional<String> rejection(Wallet member) {
+    return Optional.ofNullable(members.unknown().get(member))
+        .map(why -> "its record can't be read: " + why)
+        .or(() -> members.peer(member).flatMap(Peer::fault))
+        .or(
+            () ->
+                peers().stream()
+                    .filter(peer -> peer.peer().wallet().equals(member))
+                    .flatMap(peer -> peer.probe().stream())
+                    .filter(probe -> !probe.reachable())
+                    .flatMap(probe -> probe.failure().stream())
+                    .filter(failure -> failure.fault() == PeerException.Fault.UNTRUSTED)
+                    .map(Probe.Failure::why)
+                    .findFirst());
   }
 
   /** Reads a value at the first call, and keeps it. */

@@ -20,7 +20,7 @@ public final class CurrentFindings {
   /**
    * Returns the findings, critical ones first. Reads only memory.
    *
-   * @param shown makes a registered URL safe to display
+   * @param shown makes a registered URL, or a text that quotes one, safe to display
    */
   public static List<Finding> of(
       NodeObserver node, NodeSnapshot now, KmsConfig config, UnaryOperator<String> shown) {
@@ -40,19 +40,24 @@ public final class CurrentFindings {
     members.add(Member.of(now.url().map(shown).orElse("this node"), now));
     for (PeerSnapshot peer : now.cluster().currentPeers(now.takenAt(), config)) {
       String name = shown.apply(peer.peer().shownUrl());
-      members.add(member(name, peer, now.cluster().participation(peer)));
+      members.add(member(name, peer, now.cluster(), shown));
     }
     for (Wallet unreadable : now.members().unknown().keySet()) {
-      members.add(Member.silent(unreadable.address(), true));
+      members.add(
+          Member.down(unreadable.address(), now.cluster().rejection(unreadable).map(shown)));
     }
     return members;
   }
 
-  private static Member member(String name, PeerSnapshot peer, Participation part) {
-    boolean isUnreachable = part == Participation.SILENT;
+  private static Member member(
+      String name, PeerSnapshot peer, ClusterSnapshot cluster, UnaryOperator<String> shown) {
+    Participation part = cluster.participation(peer);
+    if (part == Participation.SILENT && peer.state() != PeerSnapshot.State.UNKNOWN) {
+      return Member.down(name, cluster.rejection(peer.peer().wallet()).map(shown));
+    }
     Optional<PeerStatus> status = peer.probe().flatMap(Probe::status);
-    if (isUnreachable || status.isEmpty()) {
-      return Member.silent(name, isUnreachable && peer.state() != PeerSnapshot.State.UNKNOWN);
+    if (status.isEmpty()) {
+      return Member.unknown(name);
     }
     Member reported = Member.of(name, status.get());
     // A member that is starting, or in its grace period, refuses pushes for a known reason.

@@ -5,6 +5,7 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.peer.PeerKind;
+import io.novakms.peer.Probe;
 import io.novakms.peer.Service;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
@@ -23,7 +24,9 @@ import java.util.stream.Stream;
 public final class Verdicts {
   private static final String CAN_CLAIM = "can decide a conditional write, payment or lock";
   private static final Refusal NO_CHAIN =
-      new Refusal(Reason.CHAIN_UNREACHABLE.code(), "No member can read the chain.");
+      new Refusal(
+          Reason.CHAIN_UNREACHABLE.code(),
+          "A majority can't read the chain. New instances and consistent reads also get 503.");
 
   private final ServiceRules rules;
   private final NodeSnapshot now;
@@ -57,7 +60,8 @@ public final class Verdicts {
             all.or(() -> node.ofClaims(Service.PAYMENTS)),
             Service.LOCKS,
             all.or(() -> node.ofClaims(Service.LOCKS))),
-        node.caution().or(() -> reads.isEmpty() ? node.cautionAboutDisks() : Optional.empty()));
+        reads.isEmpty() && !node.confirmsAbsence(),
+        node.caution().or(() -> reads.isEmpty() ? node.cautionAboutMembers() : Optional.empty()));
   }
 
   private Optional<Refusal> ofEverything() {
@@ -123,6 +127,20 @@ public final class Verdicts {
             : tooFew("not_caught_up", counting.size(), ability));
   }
 
+  /** A 404 needs a majority even if a read does not. Native members confirm by their snapshots. */
+  private boolean confirmsAbsence() {
+    long others =
+        now.cluster().peers().stream()
+            .filter(
+                peer ->
+                    answers(peer, Service.READS)
+                        ? peer.countsIn(Service.READS)
+                        : now.cluster().participation(peer) == Participation.FULL)
+            .count();
+    return now.gate().graceLeft().isEmpty()
+        && others + (rules.counts(Service.READS) ? 1 : 0) >= majority.needed();
+  }
+
   /** In the grace period, members refuse pushes and still answer reads. */
   private boolean answers(PeerSnapshot peer, Service service) {
     PeerKind kind = now.cluster().kinds().of(peer.peer());
@@ -151,8 +169,29 @@ public final class Verdicts {
                     .map(Unavailable::detail))
         .map(
             cause ->
-                "Do not restart nodes: a node can't open again until it reads the chain. "
+                "Do not restart nodes: a node can't open again until it reads the chain. Restore"
+                    + " the providers in NODE_URL. "
                     + NodeFindings.sentence(cause));
+  }
+
+  private Optional<String> cautionAboutMembers() {
+    return cautionAboutCertificates().or(this::cautionAboutDisks);
+  }
+
+  /** A connection that is open outlasts its certificate. */
+  private Optional<String> cautionAboutCertificates() {
+    long invalid =
+        now.cluster().peers().stream()
+            .filter(peer -> now.cluster().participation(peer) == Participation.FULL)
+            .flatMap(peer -> peer.probe().flatMap(Probe::status).stream())
+            .flatMap(status -> status.details().verdict().flatMap(ServiceVerdict::keys).stream())
+            .filter(refusal -> refusal.code().startsWith("certificate_"))
+            .count();
+    return invalid > 0 && majority.reachable() - invalid < majority.needed()
+        ? Optional.of(
+            "The node loses its majority once its connections to the members with invalid"
+                + " certificates end.")
+        : Optional.empty();
   }
 
   /** If copies differ, a read needs a claim, and a member whose disk has failed does not vote. */

@@ -266,8 +266,8 @@ public final class PeerHealthMonitor {
       return new Probe(ok, took, clock.instant(), Optional.of(status), Optional.empty());
     }
     if (Failures.cause(failure) instanceof PeerException e) {
-      Optional<PeerException.Fault> fault = Optional.of(e.fault());
-      return new Probe(e.status(), took, clock.instant(), Optional.empty(), fault);
+      Optional<Probe.Failure> why = Optional.of(new Probe.Failure(e.fault(), e.getMessage()));
+      return new Probe(e.status(), took, clock.instant(), Optional.empty(), why);
     }
     throw new CompletionException(failure);
   }

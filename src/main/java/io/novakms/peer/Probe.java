@@ -13,14 +13,17 @@ import java.util.OptionalInt;
  * @param took from the start of the request to its end, good or bad
  * @param checkedAt when it ended, by this node's clock
  * @param status what it reported; empty where that was nothing of use
- * @param fault what was wrong; empty where nothing was
+ * @param failure what was wrong; empty where nothing was
  */
 public record Probe(
     OptionalInt httpCode,
     Duration took,
     Instant checkedAt,
     Optional<PeerStatus> status,
-    Optional<PeerException.Fault> fault) {
+    Optional<Failure> failure) {
+
+  /** The {@link PeerException} of a probe, without its stack trace. */
+  public record Failure(PeerException.Fault fault, String why) {}
 
   /** {@code status_endpoint_reachable}: whether any HTTP answer came. */
   public boolean reachable() {
@@ -44,10 +47,10 @@ public record Probe(
             took,
             checkedAt,
             Optional.empty(),
-            Optional.of(PeerException.Fault.UNTRUSTED));
+            Optional.of(new Failure(PeerException.Fault.UNTRUSTED, "it does not count yet")));
   }
 
   Probe withRoundTrip(Duration time) {
-    return new Probe(httpCode, took, checkedAt, status.map(s -> s.withRoundTrip(time)), fault);
+    return new Probe(httpCode, took, checkedAt, status.map(s -> s.withRoundTrip(time)), failure);
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.peer;
 
 import io.novakms.model.Reason;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -18,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param reads why default reads fail; empty if they succeed
  * @param writes why writes fail; empty if they succeed
  * @param claims the same for each service that needs a claim. Release 2.0.0 states none of these
+ * @param refusesAbsence whether reads are served, except for keys without a value
  * @param caution a risk that the refusals do not show, such as that of a restart
  */
 public record ServiceVerdict(
@@ -25,6 +27,7 @@ public record ServiceVerdict(
     Optional<Refusal> reads,
     Optional<Refusal> writes,
     Map<Service, Optional<Refusal>> claims,
+    boolean refusesAbsence,
     Optional<String> caution) {
   private static final int MAX_TEXT = 1600;
   private static final Pattern INVISIBLE = Pattern.compile("\\p{C}");
@@ -64,6 +67,7 @@ public record ServiceVerdict(
             refusal(json.path("reads")),
             refusal(json.path("writes")),
             claims,
+            json.at("/reads/partial").booleanValue(false),
             Optional.ofNullable(json.path("caution").stringValue(null))));
   }
 
@@ -95,13 +99,33 @@ public record ServiceVerdict(
     if (keys.isPresent()) {
       return Reason.of(keys.get().code()).isPresent() ? "Closed" : "Refusing";
     }
+    boolean hasNoWrites = writes.isPresent() && !isPartial(Service.WRITES);
     if (reads.isPresent()) {
-      return writes.isPresent() ? "Keys only" : "No reads";
+      return hasNoWrites ? "Keys only" : "No reads";
     }
-    if (writes.isPresent()) {
+    if (hasNoWrites) {
       return "No writes";
     }
     return firstRefusal().isPresent() ? "Limited" : "Serving";
+  }
+
+  /**
+   * Returns whether only some requests of {@code service} fail: writes that need room in a full
+   * store, and reads of absent keys.
+   */
+  public boolean isPartial(Service service) {
+    return service == Service.READS
+        ? refusesAbsence
+        : outcomes().get(service).map(Refusal::code).filter("store_full"::equals).isPresent();
+  }
+
+  /** Returns the outcome of one of the {@link #outcomes} in a few words, such as "Reads work". */
+  public String summary(Service service) {
+    if (isPartial(service)) {
+      String name = service.label().toLowerCase(Locale.ROOT);
+      return service == Service.READS ? "Reads of absent keys fail" : "Large " + name + " fail";
+    }
+    return service.label() + (outcomes().get(service).isEmpty() ? " work" : " fail");
   }
 
   /** Returns the verdict as {@code /status} has it. */
@@ -110,12 +134,15 @@ public record ServiceVerdict(
     json.put(
         "service", keys.isPresent() ? "none" : firstRefusal().isPresent() ? "limited" : "full");
     json.put("headline", headline());
-    outcomes().forEach((service, refusal) -> describe(refusal, json.putObject(service.field())));
+    outcomes()
+        .forEach((service, refusal) -> describe(service, refusal, json.putObject(service.field())));
     return json.put("caution", caution.orElse(null));
   }
 
-  private static void describe(Optional<Refusal> refusal, ObjectNode json) {
+  private void describe(Service service, Optional<Refusal> refusal, ObjectNode json) {
     json.put("served", refusal.isEmpty())
+        .put("partial", isPartial(service))
+        .put("summary", summary(service))
         .put("code", refusal.map(Refusal::code).orElse(null))
         .put("why", refusal.map(Refusal::why).orElse(null));
   }

@@ -10,6 +10,8 @@ import java.net.ProtocolException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
@@ -63,10 +65,7 @@ final class HttpFailures {
     if (isOrIsDueTo(failure, SSLHandshakeException.class)
         || isOrIsDueTo(failure, SSLPeerUnverifiedException.class)) {
       return new PeerException(
-          Fault.UNTRUSTED,
-          "TLS with it failed: is its certificate for this host name, current, and from a trusted"
-              + " authority (KMS_CA_FILE, or a command's --ca)?",
-          failure);
+          Fault.UNTRUSTED, "TLS with it failed: " + whyTlsFailed(failure), failure);
     }
     if (isOrIsDueTo(failure, SSLException.class)) {
       return new PeerException(Fault.UNREACHABLE, "it does not speak TLS", failure);
@@ -76,6 +75,22 @@ final class HttpFailures {
       return new PeerException(Fault.GARBLED, "its answer is not HTTP", failure);
     }
     return brokenOff(failure);
+  }
+
+  private static String whyTlsFailed(IOException failure) {
+    if (isOrIsDueTo(failure, CertificateExpiredException.class)) {
+      return "its certificate has expired";
+    }
+    if (isOrIsDueTo(failure, CertificateNotYetValidException.class)) {
+      return "its certificate is not valid yet";
+    }
+    if (isOrIsDueTo(failure, SSLPeerUnverifiedException.class)) {
+      return "its certificate is not for this host name";
+    }
+    return isOrIsDueTo(failure, CertificateException.class)
+        ? "its certificate can't be verified with the trusted authorities (KMS_CA_FILE, or a"
+            + " command's --ca)"
+        : "the handshake was not completed";
   }
 
   /** Returns whether a proxy refused the host, or its certificate was rejected. */

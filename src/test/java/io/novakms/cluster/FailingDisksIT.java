@@ -17,17 +17,20 @@ import io.novakms.devnet.DevnetNode;
 import io.novakms.devnet.NodePlan;
 import io.novakms.devnet.NodeProbe;
 import io.novakms.devnet.Operator;
+import io.novakms.model.Reason;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The promise {@code contained} on real servers. {@code SickDiskTest}, {@code DamageAtStartTest}
@@ -55,6 +59,7 @@ class FailingDisksIT {
   private static List<AppClient> clients;
   private static Operator operator;
   private static byte[] key;
+  private static final Map<DevnetNode, Volume> VOLUMES = new HashMap<>();
 
   @BeforeAll
   static void startCluster() throws Exception {
@@ -75,6 +80,13 @@ class FailingDisksIT {
     clients = Clusters.clients(devnet, devnet.addApp("shop"));
     operator = new Operator(devnet);
     eventually(() -> key = clients.get(0).derive("database", "", 32));
+  }
+
+  @AfterAll
+  static void unmountVolumes() throws IOException {
+    for (Volume volume : VOLUMES.values()) {
+      volume.close();
+    }
   }
 
   @BeforeEach
@@ -153,6 +165,50 @@ class FailingDisksIT {
     eventually(() -> assertThat(client(sick).get("k0")).isEmpty());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"micro", "wildfly"})
+  void fullVolumeStopsOnlyTheWritesAtItsNodeUntilItHasRoom(String name) throws Exception {
+    DevnetNode sick = node(name);
+    Volume volume = volumeOf(sick);
+    byte[] large = new byte[500_000];
+
+    volume.fill();
+    try {
+      // The journal first uses up the segments that it has filled with zeros in advance.
+      assertThatThrownBy(
+              () -> IntStream.range(0, 200).forEach(_ -> client(sick).put("large", large, 0)))
+          .isInstanceOfSatisfying(
+              AppCallException.class, refusal -> assertThat(refusal.status()).isEqualTo(507));
+      assertOnlyWritesFail(sick, "full");
+    } finally {
+      volume.free();
+    }
+
+    awaitWrites(sick);
+    assertThat(client(sick).get("large").orElseThrow().bytes()).isEqualTo(large);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"micro", "wildfly"})
+  void readOnlyVolumeStopsWritesAndThenAStartUntilItIsWritable(String name) throws Exception {
+    DevnetNode sick = node(name);
+    Volume volume = volumeOf(sick);
+
+    volume.abort();
+    assertUnavailable(() -> client(sick).put("first", VALUE, 0));
+    assertOnlyWritesFail(sick, "failed");
+
+    sick.process().stop();
+    volume.mountReadOnly();
+    sick.process().start();
+    Clusters.awaitClosed(sick, Reason.JOURNAL_UNUSABLE);
+    assertThat(operator.run(sick.url(), "node", "status").printed()).contains("mounted read-only");
+
+    volume.allowWrites();
+    awaitWrites(sick);
+    assertServesAllValues(sick);
+  }
+
   @Test
   void bitsThatFlipUnderRunningNodesAreRepairedFromMemory() throws IOException {
     List<Path> damaged = List.of(flipBit(node("micro"), 1), flipBit(node("wildfly"), 1));
@@ -193,6 +249,29 @@ class FailingDisksIT {
     operator.run(nodes.get(0).url(), "node", "lost", "self").ok();
     nodes.forEach(FailingDisksIT::awaitWrites);
     nodes.forEach(FailingDisksIT::assertServesAllValues);
+  }
+
+  /** Moves the node's journal to a volume of its own, where it stays for the later tests. */
+  private static Volume volumeOf(DevnetNode node) throws IOException, InterruptedException {
+    assumeTrue(Volume.isPossible(), "needs root, loop devices and mkfs.ext4");
+    if (!VOLUMES.containsKey(node)) {
+      node.process().stop();
+      VOLUMES.put(node, Volume.over(dataOf(node)));
+      devnet.startAgain(node);
+      awaitWrites(node);
+    }
+    return VOLUMES.get(node);
+  }
+
+  private static void assertOnlyWritesFail(DevnetNode sick, String journalState) {
+    awaitFinding(sick, "journal_not_writing");
+    JsonNode status = Clusters.status(sick).path("node");
+    assertThat(status.path("journal_state").asString()).isEqualTo(journalState);
+    assertThat(status.at("/verdict/headline").asString()).isEqualTo("No writes");
+    assertThatThrownBy(() -> client(sick).put("small", new byte[1], 0))
+        .isInstanceOf(AppCallException.class);
+    assertServesAllValues(sick);
+    clients.get(2).put("elsewhere", VALUE, 0);
   }
 
   private static Path flipBit(DevnetNode node, int valuesAfterIt) throws IOException {

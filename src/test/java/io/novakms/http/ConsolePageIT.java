@@ -81,6 +81,14 @@ class ConsolePageIT {
   }
 
   @Test
+  void longCauseIsNotCutOff() {
+    close("chain_unreachable", "a provider can't be reached; ".repeat(20) + "the end");
+    visit("Closed");
+
+    assertThat(browser.text(".gate") + browser.text("#steps")).doesNotContain("…");
+  }
+
+  @Test
   void everyReasonNamesOneCommand() {
     close("hash_refused", "no funds");
     visit("Closed");
@@ -189,6 +197,20 @@ class ConsolePageIT {
   }
 
   @Test
+  void phoneShowsTheStepsOfSeveralFindingsOnRequest() {
+    browser.resize(320, 640);
+    console.lastNodeIsUnreachable = true;
+    console.ownFindings = List.of(Finding.warning("own", "Wrong.", "Apps fail.", "Repair it."));
+    visit("Serving");
+    assertThat(browser.text("#findings")).contains("Wrong.").doesNotContain("Repair it.");
+
+    browser.run("document.getElementById('unfold').focus()");
+    browser.press(Keys.ENTER);
+
+    assertThat(browser.text("#findings")).contains("Repair it.", "Start the node");
+  }
+
+  @Test
   void whatAnEnclaveHidesIsNotShownAsZeroOrNone() {
     console.showsTraffic = false;
 
@@ -281,8 +303,8 @@ class ConsolePageIT {
     assertThat(browser.text("#cluster-open")).isEqualTo("2 open, 1 not known");
     assertThat(browser.text("[aria-labelledby=replication-title]"))
         .contains("3 waiting", "12 refused: too few nodes", "4 undecided")
-        .contains("1 of 3 caught up", "this node waits for localhost:20002")
-        .contains("1 not compared", "28 records repaired here");
+        .contains("1 caught up, 1 not known", "this node waits for localhost:20002")
+        .contains("2 nodes behind", "28 records repaired here");
     assertThat(browser.text("#about"))
         .contains("5 conflicts, 2 undecided; claims for 1 key", "not protected: localhost:20002");
     browser.screenshot("unreachable");

@@ -11,6 +11,7 @@ import io.novakms.http.console.ConsoleFiles;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerDetails;
+import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.registry.Member;
@@ -268,6 +269,15 @@ class ConsoleRouteTest extends ServedNode {
   }
 
   @Test
+  void stateHasTheWholeCauseOfAnOutage() {
+    String cause = "a provider can't be reached; ".repeat(20);
+
+    node.heart.loseChain(cause);
+
+    assertThat(state().at("/gate/detail").asString()).isEqualTo(cause);
+  }
+
+  @Test
   void stateFollowsTheGateAndTheTicks() {
     node.heart.close();
     assertThat(state().at("/gate/reason").stringValue(null)).isEqualTo("not_registered");
@@ -288,6 +298,25 @@ class ConsoleRouteTest extends ServedNode {
     assertThat(state.at("/ticks/history/1/outcome").stringValue(null)).isEqualTo("ok");
     assertThat(state.at("/ticks/history/1/detail").isNull()).isTrue();
     assertThat(state.at("/ticks/last/number").longValue()).isEqualTo(2);
+  }
+
+  @Test
+  void memberWithWhichTlsFailsIsNeitherToBeStartedNorRemoved() {
+    String cause = "TLS with it failed: its certificate has expired";
+    node.members(peer.member());
+    node.world.statuses =
+        _ ->
+            CompletableFuture.failedFuture(new PeerException(PeerException.Fault.UNTRUSTED, cause));
+
+    node.health.refresh(node.peers.current());
+
+    JsonNode state = state();
+    assertThat(state.at("/cluster/members/1/probe/fault_detail").asString()).isEqualTo(cause);
+    assertThat(state.at("/replication/unreachable_members/0/rejection").asString())
+        .isEqualTo(cause);
+    assertThat(state.at("/findings/0").toString())
+        .contains("can't be reached (" + cause + ")", "Correct the certificate")
+        .doesNotContain("Start the node", "gone for good");
   }
 
   @Test

@@ -158,6 +158,7 @@ final class ScriptedConsole implements AutoCloseable {
         all,
         all,
         Map.of(Service.CONDITIONAL_WRITES, all, Service.PAYMENTS, all, Service.LOCKS, all),
+        false,
         Optional.empty());
   }
 
@@ -166,7 +167,7 @@ final class ScriptedConsole implements AutoCloseable {
     for (int i = 0; i < nodes; i++) {
       members.add(
           lastNodeIsUnreachable && i == nodes - 1
-              ? Member.silent(url(i), true)
+              ? Member.down(url(i), Optional.empty())
               : new Member(url(i), open || i > 0 ? State.SERVING : State.CLOSED, reason, false));
     }
     List<Finding> all = new ArrayList<>(ownFindings);
@@ -299,7 +300,8 @@ final class ScriptedConsole implements AutoCloseable {
             .with("took_ms", 8 + tick % 20)
             .with("round_trip_ms", 2 + tick % 5)
             .with("http_code", lost ? null : 200)
-            .with("fault", lost ? "timed_out" : null);
+            .with("fault", lost ? "timed_out" : null)
+            .with("fault_detail", lost ? "it gave no answer in time" : null);
     Facts push =
         new Facts()
             .with("lag", lost ? 17 : 1)

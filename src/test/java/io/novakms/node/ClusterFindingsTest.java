@@ -6,6 +6,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +20,9 @@ class ClusterFindingsTest {
     "SERVING DISK_FAULT DOWN, no_majority, 'Writes fail, because'",
     "SERVING DISK_FAULT DOWN, no_majority, repair the network. Free space",
     "SERVING SERVING DISK_FAULT, members_down, One more failure stops writes.",
-    "SERVING SERVING REFUSING, members_down, does not accept",
+    "SERVING SERVING REFUSING, members_down, does not acknowledge",
+    "SERVING SERVING REFUSING_APPS, members_down, 'WARNING, summary=node refuses apps'",
+    "SERVING REFUSING_APPS REFUSING_APPS, members_down, CRITICAL",
     "SERVING SERVING CLOSED*, members_starting, restart no node",
     "SERVING DOWN CLOSED*, no_majority, Start the node",
     "SERVING CATCHING_UP* CATCHING_UP*, members_starting, restart no node",
@@ -74,6 +77,9 @@ class ClusterFindingsTest {
   }
 
   private static Member member(String state) {
+    if (state.equals("DOWN")) {
+      return Member.down("node", Optional.empty());
+    }
     if (state.equals("DAMAGED")) {
       return new Member("node", State.CLOSED, "journal_damaged", false);
     }

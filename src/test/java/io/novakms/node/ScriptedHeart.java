@@ -110,6 +110,11 @@ public final class ScriptedHeart {
     heartbeat.tickNow();
   }
 
+  /** Closes it without a tick, as an outage of the chain does. */
+  public void loseChain(String cause) {
+    gate.takeControl().close(Reason.CHAIN_UNREACHABLE, cause);
+  }
+
   /** Closes it to apps likewise, while the secret is verified. */
   public void awaitData() {
     awaits = true;

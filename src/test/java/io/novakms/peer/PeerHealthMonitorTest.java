@@ -57,7 +57,7 @@ class PeerHealthMonitorTest {
     assertThat(probe.took()).isEqualTo(Duration.ofMillis(12));
     assertThat(probe.checkedAt()).isEqualTo(time.instant());
     assertThat(probe.status()).contains(UP);
-    assertThat(probe.fault()).isEmpty();
+    assertThat(probe.failure()).isEmpty();
   }
 
   @Test
@@ -128,7 +128,7 @@ class PeerHealthMonitorTest {
     assertThat(probe.reachable()).isFalse();
     assertThat(probe.httpCode()).isEmpty();
     assertThat(probe.status()).isEmpty();
-    assertThat(probe.fault()).contains(Fault.TIMED_OUT);
+    assertThat(probe.failure().map(Probe.Failure::fault)).contains(Fault.TIMED_OUT);
   }
 
   @Test
@@ -140,7 +140,7 @@ class PeerHealthMonitorTest {
     Probe probe = monitor.of(wallet(2)).orElseThrow();
     assertThat(probe.reachable()).isTrue();
     assertThat(probe.httpCode()).hasValue(503);
-    assertThat(probe.fault()).contains(Fault.REFUSED);
+    assertThat(probe.failure().map(Probe.Failure::fault)).contains(Fault.REFUSED);
   }
 
   @Test

@@ -33,6 +33,24 @@ class VerdictPageIT {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final int PHONE_WIDTH = 390;
   private static final int PHONE_HEIGHT = 844;
+  private static final int SMALL_WIDTH = 320;
+  private static final int SMALL_HEIGHT = 640;
+
+  /** Returns the words that span two lines, apart from hashes and wallets. */
+  private static final String BROKEN_WORDS =
+      """
+      const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+      const broken = [];
+      while (texts.nextNode()) {
+        for (const word of texts.currentNode.data.matchAll(/\\b\\w{2,30}\\b/g)) {
+          const range = new Range();
+          range.setStart(texts.currentNode, word.index);
+          range.setEnd(texts.currentNode, word.index + word[0].length);
+          if (range.getClientRects().length > 1) broken.push(word[0]);
+        }
+      }
+      return broken;
+      """;
 
   private static Browser browser;
 
@@ -46,6 +64,7 @@ class VerdictPageIT {
   /** A verdict, with its colour and the tab's icon. */
   private enum Shown {
     SERVING("Serving", "full", "open"),
+    AT_RISK("Serving", "limited", "limited"),
     LIMITED("Limited", "limited", "limited"),
     NO_WRITES("No writes", "limited", "limited"),
     NO_READS("No reads", "limited", "limited"),
@@ -106,7 +125,6 @@ class VerdictPageIT {
         .doesNotContain(third.url() + " can't be reached");
     assertThat(browser.text("#members [data-state=limited]:not(:first-child)"))
         .contains("No writes", "The journal can't be written");
-    assertThat(topOf("#members")).isLessThan(2 * PHONE_HEIGHT);
     assertThat(browser.faults()).isEmpty();
 
     cluster.pass(MINUTE.multipliedBy(6));
@@ -238,11 +256,7 @@ class VerdictPageIT {
   @Test
   void expiredCertificateRefusesEverything() {
     start(Map.of());
-    Optional<Instant> expiry = Optional.of(node.clock().instant().minus(MINUTE));
-    Optional<String> problem = Optional.of("certificate_expired");
-    node.node()
-        .observer()
-        .setCertificates(new CertificateStatus(expiry, expiry, problem, false, false));
+    expireCertificate(node);
 
     show(node, Shown.REFUSING, "certificate");
 
@@ -250,7 +264,21 @@ class VerdictPageIT {
   }
 
   @Test
-  void fullStoreStopsWritesAtEveryMember() {
+  void membersWithExpiredCertificatesNeedAttentionBeforeTheirConnectionsEnd() {
+    start(Map.of());
+    expireCertificate(second);
+    expireCertificate(third);
+    cluster.pass(MINUTE);
+
+    expect(node, Shown.AT_RISK, "others-expired");
+
+    assertThat(browser.text("#caution")).contains("loses its majority");
+    assertThat(browser.text("#attention"))
+        .contains("Critical", third.url() + " refuses apps (certificate_expired)");
+  }
+
+  @Test
+  void fullStoreStopsLargeWritesAtEveryMember() {
     start(
         Map.of(
             "KMS_MAX_STORE_BYTES", "200000",
@@ -261,8 +289,11 @@ class VerdictPageIT {
     }
     cluster.pass(MINUTE);
 
-    expect(second, Shown.NO_WRITES, "store");
+    show(second, Shown.LIMITED, "store");
 
+    assertThat(spoken()).contains("Large writes fail. Large conditional writes fail.");
+    assertThat(write(second, false)).isFalse();
+    DataCalls.ok(cluster.put(second, "kept", "b", false));
     assertThat(browser.text("#causes")).startsWith("The store is full");
     assertThat(browser.count("#members [data-state=limited]")).isEqualTo(3);
   }
@@ -272,6 +303,7 @@ class VerdictPageIT {
     start(Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
     silenceChain(cluster.machines());
     expect(node, Shown.NO_WRITES, "grace");
+    assertThat(spoken()).contains("Reads of absent keys fail.");
     assertThat(browser.text(".gate")).contains("Do not restart nodes", "Grace period: 5");
 
     new Remedies(cluster).drain(node);
@@ -282,8 +314,10 @@ class VerdictPageIT {
     assertThat(browser.text("#attention"))
         .contains("Restart no node until the chain can be read.")
         .doesNotContain("no other node", "still store writes");
-    assertThat(browser.text("#reason-command"))
-        .startsWith("nova-kms node resume --node " + node.url());
+    assertThat(browser.text("#reason"))
+        .containsSubsequence(
+            "Restore the providers",
+            "Once the chain can be read: nova-kms node resume --node " + node.url());
   }
 
   @Test
@@ -297,6 +331,30 @@ class VerdictPageIT {
     assertThat(browser.text("#cluster-line")).startsWith("2 members, without this node");
     assertThat(browser.text("#members tr")).contains("not a member");
     assertThat(browser.text("#reason-command")).startsWith("nova-kms registry register --node ");
+  }
+
+  @Test
+  void nodeThatHasAskedNoMemberSaysNothingAboutThem() {
+    start(Map.of());
+    cluster.remove(third);
+    third.kill();
+    third.start();
+    cluster.pass(MINUTE);
+
+    expect(third, Shown.CLOSED, "never-asked");
+
+    assertThat(browser.text("#picture-words")).doesNotContain("No node sees", "does not see");
+    assertThat(browser.text("#members")).doesNotContain("0 of");
+    assertThat(browser.text("#caught-up")).isEqualTo("Not known");
+    assertThat(browser.text("#copies")).isEqualTo("Not compared");
+  }
+
+  private static void expireCertificate(Machine at) {
+    Optional<Instant> expiry = Optional.of(at.clock().instant().minus(MINUTE));
+    Optional<String> problem = Optional.of("certificate_expired");
+    at.node()
+        .observer()
+        .setCertificates(new CertificateStatus(expiry, expiry, problem, false, false));
   }
 
   private void start(Map<String, String> more) {
@@ -346,7 +404,7 @@ class VerdictPageIT {
         String.join(
             " ",
             outcome("Keys", key.status() == 200),
-            outcome("Reads", cluster.get(at, "kept", false).status() == 200),
+            reads(at),
             outcome("Writes", write(at, false)),
             outcome("Conditional writes", write(at, true)));
     assertThat(spoken()).startsWith(shown.headline + ". " + outcomes);
@@ -371,6 +429,18 @@ class VerdictPageIT {
     assertThat(browser.run("return document.documentElement.scrollWidth"))
         .isEqualTo((long) PHONE_WIDTH);
     browser.assertQuiet(server.page());
+
+    browser.resize(SMALL_WIDTH, SMALL_HEIGHT);
+    assertThat(topOf("#members")).as("the members' place").isLessThan(2 * SMALL_HEIGHT);
+    assertThat((List<?>) browser.run(BROKEN_WORDS)).as("broken words").isEmpty();
+    browser.resize(PHONE_WIDTH, PHONE_HEIGHT);
+    browser.run("document.getElementById('unfold').click()");
+  }
+
+  private String reads(Machine at) {
+    boolean findsValue = cluster.get(at, "kept", false).status() == 200;
+    boolean findsAbsence = cluster.get(at, "absent", false).status() == 404;
+    return findsValue == findsAbsence ? outcome("Reads", findsValue) : "Reads of absent keys fail.";
   }
 
   private static String outcome(String kind, boolean works) {

@@ -91,14 +91,14 @@ class ClientTlsTest {
   void certificateForAnotherHostIsNotTrusted() {
     SSLContext tls = authority.servingContext("other.example", TOMORROW);
 
-    assertUntrusted(ask(tls, Optional.of(authority.file())));
+    assertUntrusted(ask(tls, Optional.of(authority.file())), "is not for this host name");
   }
 
   @Test
   void expiredCertificateIsNotTrusted() {
     SSLContext tls = authority.servingContext("127.0.0.1", Instant.now().minusSeconds(3600));
 
-    assertUntrusted(ask(tls, Optional.of(authority.file())));
+    assertUntrusted(ask(tls, Optional.of(authority.file())), "has expired");
   }
 
   @Test
@@ -249,6 +249,11 @@ class ClientTlsTest {
   }
 
   private static void assertUntrusted(CompletableFuture<?> answer) {
-    assertThat(PeerFaults.fails(Fault.UNTRUSTED, answer)).hasMessageContaining("KMS_CA_FILE");
+    assertUntrusted(answer, "can't be verified with the trusted authorities (KMS_CA_FILE");
+  }
+
+  private static void assertUntrusted(CompletableFuture<?> answer, String cause) {
+    assertThat(PeerFaults.fails(Fault.UNTRUSTED, answer))
+        .hasMessageStartingWith("TLS with it failed: its certificate " + cause);
   }
 }

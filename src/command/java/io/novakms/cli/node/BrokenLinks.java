@@ -22,7 +22,13 @@ final class BrokenLinks {
   private BrokenLinks() {}
 
   /** The running member {@code from} says that it can't reach {@code to}. */
-  record Link(MemberReport from, MemberReport to) {}
+  record Link(MemberReport from, MemberReport to) {
+    /** Returns the fault in words, with its cause if {@code from} knows it. */
+    String describe() {
+      String cause = from.rejectionOf(to.wallet()).map(why -> " (" + why + ")").orElse("");
+      return from.url() + " can't reach " + to.url() + cause;
+    }
+  }
 
   /**
    * Returns the members' reports, without the faults that have ended.

@@ -66,7 +66,7 @@ record ClusterCheck(ClusterView view, List<BrokenLinks.Link> broken, Optional<In
       }
     }
     if (faults.isEmpty()) {
-      broken.forEach(link -> faults.add(link.from().url() + " can't reach " + link.to().url()));
+      broken.forEach(link -> faults.add(link.describe()));
     }
     // Fail only if all members are limited, so that a full store can be enlarged node by node.
     if (faults.isEmpty() && view.members().stream().allMatch(one -> one.refusal().isPresent())) {

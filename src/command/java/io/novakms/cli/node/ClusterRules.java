@@ -70,7 +70,7 @@ final class ClusterRules {
       if (link.to().isRunning()) {
         found.warn(
             "link_broken",
-            link.from().url() + " can't reach " + link.to().url() + ".",
+            link.describe() + ".",
             "The cluster tolerates fewer failures than its size suggests.",
             "Check the network, the second node's certificate and the first one's KMS_CA_FILE.");
       }

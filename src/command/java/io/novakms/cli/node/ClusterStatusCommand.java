@@ -67,7 +67,7 @@ final class ClusterStatusCommand extends Subcommand {
                 KubernetesNames.explain(check.view().members(), output());
                 return;
               }
-              print(json, check.view());
+              print(json, check);
               findings.print(output());
             });
     return NodeSubcommand.okIf(
@@ -105,9 +105,7 @@ final class ClusterStatusCommand extends Subcommand {
     view.members().forEach(member -> members.add(json(member)));
     json.set("round_trips", new RoundTrips(view.members()).json());
     ArrayNode links = json.putArray("broken_links");
-    check.broken().stream()
-        // A former record is to be removed, and says nothing about the network.
-        .filter(link -> !link.to().isReplaced())
+    shownLinks(check)
         .forEach(
             link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
     ArrayNode remove = json.putArray("records_to_remove");
@@ -160,15 +158,13 @@ final class ClusterStatusCommand extends Subcommand {
     }
   }
 
-  private void printBrokenLinks(JsonNode links) {
-    for (JsonNode link : links) {
-      output()
-          .line(
-              link.path("from").asString("")
-                  + " can't reach "
-                  + link.path("to").asString("")
-                  + ".");
-    }
+  /** A former record is to be removed, and says nothing about the network. */
+  private static List<BrokenLinks.Link> shownLinks(ClusterCheck check) {
+    return check.broken().stream().filter(link -> !link.to().isReplaced()).toList();
+  }
+
+  private void printBrokenLinks(List<BrokenLinks.Link> links) {
+    links.forEach(link -> output().line(link.describe() + "."));
     if (!links.isEmpty()) {
       output()
           .line(
@@ -177,7 +173,8 @@ final class ClusterStatusCommand extends Subcommand {
     }
   }
 
-  private void print(JsonNode json, ClusterView view) {
+  private void print(JsonNode json, ClusterCheck check) {
+    ClusterView view = check.view();
     JsonNode members = json.path("members");
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
@@ -208,7 +205,7 @@ final class ClusterStatusCommand extends Subcommand {
         member.trouble().ifPresent(trouble -> output().line(member.url() + ": " + trouble));
       }
     }
-    printBrokenLinks(json.path("broken_links"));
+    printBrokenLinks(shownLinks(check));
     printConsents(members);
     if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
       output().line("A rotation is prepared. See 'nova-kms rotate status'.");

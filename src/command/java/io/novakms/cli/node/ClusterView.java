@@ -121,6 +121,11 @@ record ClusterView(List<MemberReport> members, Set<Wallet> superseded) {
             && running.stream().allMatch(other -> other.misses(member.wallet()));
   }
 
+  /** Returns why a member declines to connect to {@code member}, which may then be running. */
+  Optional<String> rejectionOf(MemberReport member) {
+    return members.stream().flatMap(one -> one.rejectionOf(member.wallet()).stream()).findFirst();
+  }
+
   /** Returns the records that count in every majority although their nodes are down, and why. */
   Map<Wallet, String> recordsToRemove() {
     Map<Wallet, String> records = new LinkedHashMap<>();
@@ -130,7 +135,7 @@ record ClusterView(List<MemberReport> members, Set<Wallet> superseded) {
       } else if (!member.isRunning() && superseded.contains(member.wallet())) {
         records.put(
             member.wallet(), "a newer record has its URL; remove it if its node was replaced");
-      } else if (isDown(member)) {
+      } else if (isDown(member) && rejectionOf(member).isEmpty()) {
         records.put(member.wallet(), "no member reaches it; remove it unless it will start again");
       }
     }

@@ -84,8 +84,11 @@ final class FindingsReport {
   }
 
   private Member seen(MemberReport member) {
-    return member.isRunning()
-        ? Member.of(member.url(), PeerStatus.of(member.status()))
-        : Member.silent(member.url(), view.isDown(member));
+    if (member.isRunning()) {
+      return Member.of(member.url(), PeerStatus.of(member.status()));
+    }
+    return view.isDown(member)
+        ? Member.down(member.url(), view.rejectionOf(member))
+        : Member.unknown(member.url());
   }
 }

@@ -167,6 +167,17 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
         : seen.isArray() && !texts(seen).contains(other.address());
   }
 
+  /** Returns why this node declines to connect to {@code other}, in the words of its page. */
+  Optional<String> rejectionOf(Wallet other) {
+    return status
+        .at("/cluster/unreachable_members")
+        .valueStream()
+        .filter(missed -> isRunning() && missed.path("wallet").asString("").equals(other.address()))
+        .map(missed -> missed.path("rejection").asString(""))
+        .filter(why -> !why.isEmpty())
+        .findFirst();
+  }
+
   /** Returns the command that lets this member open, if it waits for an operator's consent. */
   Optional<String> consentCommand() {
     String reason = status.at("/node/reason").asString("");

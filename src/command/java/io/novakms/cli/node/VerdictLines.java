@@ -37,8 +37,10 @@ final class VerdictLines {
   private static Stream<String> causes(ServiceVerdict verdict) {
     String failing =
         verdict.outcomes().entrySet().stream()
-            .filter(outcome -> outcome.getValue().isPresent() && verdict.keys().isEmpty())
-            .map(outcome -> outcome.getKey().label() + " fail.")
+            .filter(
+                outcome -> outcome.getValue().isPresent() || verdict.isPartial(outcome.getKey()))
+            .filter(_ -> verdict.keys().isEmpty())
+            .map(outcome -> verdict.summary(outcome.getKey()) + ".")
             .collect(Collectors.joining(" "));
     return Stream.concat(
         Stream.of(failing).filter(text -> !text.isEmpty()),

@@ -44,7 +44,8 @@ public final class MembershipFacts {
     return new Facts()
         .with("wallet", wallet)
         .with("instance_id", peer.map(known -> known.member().instance().id().toString()))
-        .with("url", peer.map(known -> DisplayText.text(known.shownUrl())));
+        .with("url", peer.map(known -> DisplayText.text(known.shownUrl())))
+        .with("rejection", now.cluster().rejection(wallet).map(DisplayText::text));
   }
 
   private static List<Wallet> first(Set<Wallet> wallets) {

@@ -134,7 +134,8 @@ public final class ConsoleCluster {
         .with("took_ms", probe.took())
         .with("round_trip_ms", probe.roundTrip())
         .with("http_code", probe.httpCode().isPresent() ? probe.httpCode().getAsInt() : null)
-        .with("fault", probe.fault());
+        .with("fault", probe.failure().map(Probe.Failure::fault))
+        .with("fault_detail", probe.failure().map(Probe.Failure::why).map(DisplayText::text));
   }
 
   private static Facts push(PeerSnapshot peer, PeerProgress progress) {

@@ -78,7 +78,7 @@ final class ConsoleResponse {
     return new Facts()
         .with("open", gate.isOpen())
         .with("reason", why.map(seen -> seen.reason().code()))
-        .with("detail", why.map(seen -> DisplayText.text(progress + seen.detail())))
+        .with("detail", why.map(seen -> DisplayText.cause(progress + seen.detail())))
         .with("since", gate.since())
         .with("lease_left_ms", gate.isOpen() ? gate.leaseLeft() : null)
         .with("grace_left_ms", gate.graceLeft())
@@ -102,7 +102,7 @@ final class ConsoleResponse {
         .with("duration_ms", tick.duration())
         .with("step", last.map(step -> step.step().code()))
         .with("outcome", last.map(StepReport::outcome))
-        .with("detail", failed.map(step -> DisplayText.text(step.detail())));
+        .with("detail", failed.map(step -> DisplayText.cause(step.detail())));
   }
 
   private static Facts store(StoreSnapshot store, long maxAppBytes) {
@@ -124,7 +124,7 @@ final class ConsoleResponse {
     return new Facts()
         .with("state", now.state())
         .with("rewrite", now.rewrite())
-        .with("problem", journal.flatMap(JournalStatus::problem).map(DisplayText::text))
+        .with("problem", journal.flatMap(JournalStatus::problem).map(DisplayText::cause))
         .with("bytes", journal.map(JournalStatus::bytes))
         .with("queued_records", journal.map(JournalStatus::queuedRecords))
         .with("last_sync", journal.flatMap(JournalStatus::lastSync));

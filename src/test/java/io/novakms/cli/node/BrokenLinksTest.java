@@ -55,7 +55,7 @@ class BrokenLinksTest {
         .set(
             "verdict",
             new ServiceVerdict(
-                    Optional.empty(), refusal, Optional.empty(), Map.of(), Optional.empty())
+                    Optional.empty(), refusal, Optional.empty(), Map.of(), false, Optional.empty())
                 .json());
 
     links(member(1), outdated, member(2));

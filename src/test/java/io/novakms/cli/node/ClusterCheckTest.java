@@ -113,6 +113,26 @@ class ClusterCheckTest {
     assertThat(findings().findValuesAsString("code")).containsExactly("members_unknown");
   }
 
+  @Test
+  void memberWithARejectedCertificateIsNeitherToBeStartedNorRemoved() {
+    String cause = "TLS with it failed: its certificate has expired";
+    members.set(2, MemberReport.silent(Members.wallet(3), "https://node-2", cause));
+    for (MemberReport other : members.subList(0, 2)) {
+      other
+          .status()
+          .withArray("/cluster/unreachable_members")
+          .addObject()
+          .put("wallet", Members.wallet(3).address())
+          .put("rejection", cause);
+    }
+
+    assertThat(findings().toString())
+        .contains("https://node-2 can't be reached (" + cause + ").", "Correct the certificate")
+        .doesNotContain("Start the node", "remove");
+    assertThat(check.view().recordsToRemove()).isEmpty();
+    assertThat(BrokenLinks.among(members).getFirst().describe()).contains(cause);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "3, 1, members_down, One more failure stops writes and reads.",
@@ -152,6 +172,7 @@ class ClusterCheckTest {
                 Optional.empty(),
                 full,
                 Map.of(Service.CONDITIONAL_WRITES, full, Service.LOCKS, Optional.empty()),
+                false,
                 Optional.empty())
             .json();
     node(0).set("verdict", verdict);
@@ -160,14 +181,14 @@ class ClusterCheckTest {
     assertThat(check.isHealthy()).isTrue();
     assertThat(VerdictLines.of(members))
         .containsExactly(
-            "No writes at https://node-0, https://node-1:",
-            "  Writes fail. Conditional writes fail.",
+            "Limited at https://node-0, https://node-1:",
+            "  Large writes fail. Large conditional writes fail.",
             "  It is full.?[2J");
 
     node(2).set("verdict", verdict);
 
     assertThat(check.isHealthy()).isFalse();
-    assertThat(check.obstacles()).contains("https://node-2 (no writes: store_full)");
+    assertThat(check.obstacles()).contains("https://node-2 (limited: store_full)");
   }
 
   @Test
@@ -177,7 +198,10 @@ class ClusterCheckTest {
     assertThat(members.get(1).state()).isEqualTo("closed: drained");
     assertThat(members.get(1).graceLeft()).contains(Duration.ofMinutes(1));
     assertThat(findings().at("/0/next_step").asString())
-        .contains("nova-kms node resume", "Restart no node until the chain can be read.");
+        .containsSubsequence(
+            "Restore the providers",
+            "nova-kms node resume",
+            "Restart no node until the chain can be read.");
   }
 
   @Test
