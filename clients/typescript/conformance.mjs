@@ -17,6 +17,8 @@ const ERRORS = [
   [nova.GenerationRetired, 'generation_retired'],
   [nova.InvalidCiphertext, 'invalid_ciphertext'],
   [nova.PolicyDenied, 'policy_denied'],
+  [nova.NotGranted, 'not_granted'],
+  [nova.GrantRefused, 'grant_refused'],
   [nova.Refused, 'refused'],
   [nova.Unavailable, 'unavailable'],
 ];
@@ -37,7 +39,8 @@ function connect(ask) {
         rpcUrl: ask.rpcUrl,
       })
     : ask.nodes;
-  return nova.NovaKms.nodes(nodes, { keys, clusterKey: 'none', postQuantum: ask.post_quantum });
+  const grant = ask.grant && new nova.Grant(ask.grant);
+  return nova.NovaKms.nodes(nodes, { keys, grant, clusterKey: 'none', postQuantum: ask.post_quantum });
 }
 
 async function perform(kms, ask) {
@@ -94,6 +97,10 @@ async function perform(kms, ask) {
         signature: (await kms.sign(ask.key, { message: ask.message }, options)).signature,
         policy_hash: policy?.hash,
       };
+    case 'issue_grant': {
+      const terms = { holder: ask.holder, allow: ask.allow, validMs: 1000 * ask.valid_seconds };
+      return { grant: await kms.issueGrant(ask.name, { ...options, ...terms }) };
+    }
     case 'secret':
       return { value: encode(await kms.secret(ask.name, options)) };
     case 'get_many': {
@@ -138,7 +145,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     await kms?.close();
     kms = connect(ask);
   }
-  const connected = { mode: ask.mode };
+  const connected = { mode: ask.mode, grant: 'grant' in ask };
   const answer = ask.do === 'connect' ? connected : await perform(kms, ask).catch(failure);
   process.stdout.write(`${JSON.stringify(answer)}\n`);
 }

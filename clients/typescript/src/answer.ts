@@ -4,6 +4,7 @@ import {
   Expired,
   GenerationRetired,
   KeyDisabled,
+  NotGranted,
   NotReplicated,
   PolicyDenied,
   Refused,
@@ -21,6 +22,8 @@ export const UNKNOWN_GENERATION = 'unknown_generation';
 /** The code with which a node asks for proof of the enclave that this instance runs in. */
 export const ATTESTATION_REQUIRED = 'attestation_required';
 
+/** These have the status of a failed condition, but are not about a write. */
+const NO_CONFLICTS = ['key_erased', 'key_missing', 'upgrade_pending'];
 const MAX_MESSAGE_LENGTH = 500;
 
 /** What a node answered. */
@@ -43,7 +46,7 @@ export function errorOf({ status, fields, isProven }: Answer): NovaKmsError {
   const code = printable(fields.code);
   const doubt = isProven ? '' : ' (nothing proves that the node said so)';
   const message = `${status} ${code}: ${printable(fields.message)}${doubt}${requestLabel(fields.request_id)}`;
-  if (status === 409) {
+  if (status === 409 && !NO_CONFLICTS.includes(code)) {
     const kind = code === 'expired' ? Expired : Conflict;
     return new kind(message, optionalText(fields.version), optionalNumber(fields.updated_at_ms));
   }
@@ -61,6 +64,7 @@ export function errorOf({ status, fields, isProven }: Answer): NovaKmsError {
       seconds && 1000 * seconds,
     );
   }
+  if (code === 'not_granted') return new NotGranted(message);
   if (code === 'key_disabled') return new KeyDisabled(message);
   if (code === 'generation_retired') return new GenerationRetired(message);
   return code === 'policy_denied' ? new PolicyDenied(message) : new Refused(message, code);
@@ -71,7 +75,7 @@ export function isFinal(answer: Answer): boolean {
   if (answer.fields.code === UNKNOWN_GENERATION) return false;
   const kinds =
     answer.status === 403
-      ? [PolicyDenied, KeyDisabled, GenerationRetired]
+      ? [PolicyDenied, KeyDisabled, GenerationRetired, NotGranted]
       : [Conflict, Refused, StorageFull];
   const error = errorOf(answer);
   return kinds.some((kind) => error instanceof kind);

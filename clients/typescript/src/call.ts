@@ -1,9 +1,10 @@
 import { IN_DOUBT, unlessInDoubt } from './doubt.js';
-import { NotReplicated, Unavailable, Undecided, type NovaKmsError } from './errors.js';
+import { GrantRefused, NotReplicated, Refused, Unavailable, Undecided, type NovaKmsError } from './errors.js';
 import type { NodeClient } from './exchange.js';
 import { wayTo } from './http.js';
 import type { Json } from './json.js';
 import { laneOf, type Lane } from './lanes.js';
+import { NOT_CERTIFIED } from './pin.js';
 import { isInDoubt, isPlainGet, isPlainRead, transferMs, type Request } from './request.js';
 
 /** Why one node did not help, although another one may. */
@@ -78,6 +79,14 @@ export class Call {
   /** Returns `error`, unless its promise that nothing has changed may be false. */
   refusal(error: NovaKmsError): NovaKmsError {
     return unlessInDoubt(isInDoubt(this.request), error);
+  }
+
+  /** Returns the error for a caller that every node turns away. */
+  forbidden(failures: Failure[]): NovaKmsError {
+    const codes = failures.map(({ error }) => error instanceof Refused && error.code);
+    const ofGrant = ['grant_ended', 'grant_invalid'].find((code) => codes.includes(code));
+    const code = failures.every((failure) => failure.code) ? NOT_CERTIFIED : 'forbidden';
+    return this.refusal(new (ofGrant ? GrantRefused : Refused)(this.reasons(), ofGrant ?? code));
   }
 
   /** Returns the error for a call that has to wait until the nodes can read the chain again. */

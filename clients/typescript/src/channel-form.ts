@@ -5,6 +5,7 @@ import { KeyExchange, type ChannelCipher, type Party } from './channel.js';
 import { boundOf, proofHeaders, answerOf, type EnvelopeForm, type Prepared } from './envelope-form.js';
 import { POST_QUANTUM } from './environment.js';
 import { fromHex, messageHash, recover, type Hex } from './ethereum.js';
+import { proofText, type Grant } from './grants.js';
 import { NoAnswer, type Response } from './http.js';
 import { isObject, optionalText, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
@@ -46,7 +47,7 @@ export class ChannelForm {
     this.#envelopes = envelopes;
   }
 
-  async prepareOpening(nonce: string, signal: AbortSignal): Promise<Prepared<Opened>> {
+  async prepareOpening(nonce: string, signal: AbortSignal, grant?: Grant): Promise<Prepared<Opened>> {
     const wallet = recover(messageHash(WALLET_QUERY), await this.#keys.sign(WALLET_QUERY, signal));
     if (!wallet) throw new NoAnswer("this instance's keys gave no valid signature", false);
     const method = 'POST';
@@ -55,7 +56,7 @@ export class ChannelForm {
     const body = await this.#envelopes.seal({ ...exchange.fields(), bound }, signal);
     const digest = digestOf(body);
     const route = `${OPENING}?digest=${digest}`;
-    const headers = await this.#prove(wallet, nonce, timestamp(), method, route, signal);
+    const headers = await this.#prove(wallet, nonce, timestamp(), method, route, signal, grant);
     const caller = { wallet, publicKey: fromHex('sender', body.sender_tee_pubkey) };
     const start = performance.now();
     const read = async (response: Response): Promise<Opened> => {
@@ -77,7 +78,7 @@ export class ChannelForm {
       const until = start + 1000 * Math.min(seconds, MAX_LIFE_SECONDS) - MARGIN_MS;
       return { ...answer, channel: { id, ticket, wallet, cipher, until } };
     };
-    return { method, route, headers, body, read };
+    return { method, route, headers, body, grant, read };
   }
 
   async prepare(
@@ -85,6 +86,7 @@ export class ChannelForm {
     nonce: string,
     { cipher, ticket, wallet }: Channel,
     signal: AbortSignal,
+    grant?: Grant,
   ): Promise<Prepared> {
     // A read has a body too, so that no name is in the URL.
     const isRead = request.method === 'GET';
@@ -95,7 +97,7 @@ export class ChannelForm {
     const body = { in_channel: cipher.seal(context, JSON.stringify(fields)) };
     const digest = digestOf(body);
     const route = `${request.path}?digest=${digest}&channel=${ticket}`;
-    const headers = await this.#prove(wallet, nonce, seconds, method, route, signal);
+    const headers = await this.#prove(wallet, nonce, seconds, method, route, signal, grant);
     const read = (response: Response): Answer => {
       const { status, json } = response;
       const sealed = status === 200 ? json : json.sealed;
@@ -105,7 +107,7 @@ export class ChannelForm {
       if (status === 200 && !proven) throw new NoAnswer('its response is not sealed for this request');
       return withAdvice({ ...answerOf(response, proven), isSigned: proven !== undefined });
     };
-    return { method, route, headers, body, read };
+    return { method, route, headers, body, grant, read };
   }
 
   async #prove(
@@ -115,13 +117,14 @@ export class ChannelForm {
     method: string,
     route: string,
     signal: AbortSignal,
+    grant?: Grant,
   ): Promise<ReturnType<typeof proofHeaders> & { 'x-app-wallet': string }> {
     // The front chooses the nonce, and could otherwise put a route of its choice into the text.
     if (!/^[A-Za-z0-9+/=]{1,128}$/.test(nonce)) throw new NoAnswer('its nonce is malformed', false);
     const text = `NovaKMS:ChannelAuth:${nonce}:${this.#node.wallet}:${seconds}:${method}:${route}`;
-    const signature = await this.#keys.sign(text, signal);
+    const signature = await this.#keys.sign(proofText(text, grant), signal);
     // Without the wallet, a node without channels would take this proof for a stranger's.
-    return { ...proofHeaders(signature, nonce, seconds), 'x-app-wallet': wallet };
+    return { ...proofHeaders(signature, nonce, seconds, grant), 'x-app-wallet': wallet };
   }
 }
 

@@ -11,6 +11,8 @@ import { NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
 import { signFile } from './files.js';
 import { readGeneration } from './generations.js';
+import { Grant, issueRequest, type GrantTerms } from './grants.js';
+import { HolderCipher } from './holder-messages.js';
 import { readText } from './json.js';
 import { jwtSigner, type Jwk, type JwtSigner, type MlDsaJwk } from './jwt.js';
 import { CAPSULE_URL } from './keys.js';
@@ -38,6 +40,7 @@ import {
   capsuleWay,
   clusterWay,
   configuredWay,
+  grantOf,
   type ClusterOptions,
 } from './settings.js';
 import { base58 } from './solana.js';
@@ -157,8 +160,11 @@ export class NovaKms {
   }
 
   /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
-  static configured(environment: Environment = process.env): NovaKms {
-    return new NovaKms(...configuredWay(environment));
+  static configured(
+    environment: Environment = process.env,
+    options: Pick<ClusterOptions, 'grant'> = {},
+  ): NovaKms {
+    return new NovaKms(...configuredWay(environment, options));
   }
 
   /** Returns a client that calls the nodes directly and accepts only proven responses. */
@@ -173,7 +179,8 @@ export class NovaKms {
   static capsule(options: CapsuleOptions = {}): NovaKms {
     const { url = CAPSULE_URL, trustsAbsence = false, timeoutMs } = options;
     const [pin, postQuantum] = [pinOf(options as object), postQuantumOf(options as object)];
-    return new NovaKms(capsuleWay(url, trustsAbsence, pin, postQuantum), timeoutMs);
+    const held = grantOf(options as object);
+    return new NovaKms(capsuleWay(url, trustsAbsence, pin, postQuantum, held), timeoutMs);
   }
 
   /** Ends the calls in progress and closes all connections. Later calls open new ones. */
@@ -408,6 +415,11 @@ export class NovaKms {
     return this.put(ADMINS, JSON.stringify([...admins]), options);
   }
 
+  /** Lets a key pair act for this app with some rights. It ends if this instance is removed. */
+  async issueGrant(name: string, terms: GrantTerms & CallOptions): Promise<Grant> {
+    return new Grant((await this.#way.ask(issueRequest(name, terms), this.#deadline(terms))) ?? {});
+  }
+
   /** Returns the public half of a signing key. Every name has one, and nothing is stored. */
   async publicKey(key: string, options?: PublicKeyOptions & CallOptions): Promise<PublicKey> {
     return this.#perform(op.publicKey(key, options), this.#deadline(options));
@@ -515,7 +527,8 @@ export class NovaKms {
     const [limits, session] = [limitsOf(options), this.#session];
     const newDeadline = () => this.#deadline(limits, session);
     const policy = asPolicy(options.policy);
-    return new MessageCipher(this.#batches, this.#erasable, this.#latest, policy, newDeadline);
+    const Cipher = this.#way.isHolder ? HolderCipher : MessageCipher;
+    return new Cipher(this.#batches, this.#erasable, this.#latest, policy, newDeadline);
   }
 
   async #perform<T>(operation: Operation<T>, deadline: Deadline): Promise<T> {

@@ -15,6 +15,8 @@ import { Refused, Undecided } from './errors.js';
 import type { Hex } from './ethereum.js';
 import { NodeClient } from './exchange.js';
 import { Fallback } from './fallback.js';
+import { signed } from './grants.js';
+import type { HeldGrant } from './held-grant.js';
 import { NoAnswer, type Http } from './http.js';
 import type { Json } from './json.js';
 import type { Keys } from './keys.js';
@@ -30,6 +32,7 @@ import {
   ignored,
   isPlainGet,
   isPlainRead,
+  ISSUE,
   mayBeAbsent,
   NoBatches,
   writesOf,
@@ -64,6 +67,7 @@ export class Cluster implements Way {
     http: Http,
     clusterKey: Hex | undefined,
     postQuantum: PostQuantum = 'require',
+    private readonly held?: HeldGrant,
   ) {
     this.#postQuantum = postQuantum;
     this.#directory = directory;
@@ -71,6 +75,10 @@ export class Cluster implements Way {
     this.#http = http;
     this.#clusterKey = clusterKey;
     this.#choice = new Choice(!(directory instanceof Registry || directory instanceof Fallback));
+  }
+
+  get isHolder(): boolean {
+    return this.held !== undefined;
   }
 
   ask(request: Request, deadline: Deadline): Promise<Json | undefined> {
@@ -93,6 +101,7 @@ export class Cluster implements Way {
     if (delay > 0 && delay < deadline.remaining() / 2) await deadline.sleep(delay);
     let pause = FIRST_PAUSE_MS;
     for (let maxAge = Infinity; await slot.take(deadline); maxAge = AGE_AFTER_FAILURE_MS) {
+      const grant = this.held && (await this.held.refresh(deadline));
       const nodes = await this.#directory.nodes(deadline, maxAge);
       const failures = await this.#round(call, nodes, deadline);
       if ('response' in failures) return failures.response;
@@ -105,10 +114,10 @@ export class Cluster implements Way {
       const proven = failures.filter((failure) => failure.isProven);
       if (proven.length > 0 && proven.every((failure) => failure.isOutage)) throw call.outage();
       if (failures.every((failure) => failure.status === 403)) {
+        if (this.held && (await this.held.refresh(deadline, true)).id !== grant?.id) continue;
         // A restarted node has new keys, and refuses requests for its old ones.
         if (!areSame(nodes, await this.#directory.nodes(deadline, 0))) continue;
-        const code = failures.every((failure) => failure.code) ? NOT_CERTIFIED : 'forbidden';
-        throw call.refusal(new Refused(call.reasons(), code));
+        throw call.forbidden(failures);
       }
       if (failures.every((failure) => failure.code)) {
         const codes = failures.map((failure) => failure.code);
@@ -180,7 +189,7 @@ export class Cluster implements Way {
       nodes.map((node) => [
         identity(node),
         this.#clients.get(identity(node)) ??
-          new NodeClient(node, this.#keys, this.#http, this.#clusterKey, measured, this.#postQuantum),
+          new NodeClient(node, this.#keys, this.#http, this.#clusterKey, measured, this.#postQuantum, this.held),
       ]),
     );
     return [...this.#clients.values()];
@@ -227,6 +236,9 @@ export class Cluster implements Way {
         }
         attempt.shareMs += call.transferMs;
         const answer = await client.ask(request, signal, (bytes) => attempt.received(bytes));
+        if (request.path === ISSUE && answer.status === 200) {
+          return { response: await signed(this.#keys, answer.fields, signal) };
+        }
         const outcome = await outcomeOf(answer, client, call, order.length, signal);
         if ('response' in outcome) this.#choice.took(client, call.lane, attempt.elapsedMs);
         return outcome;
@@ -258,6 +270,9 @@ async function outcomeOf(
       : { response: answer.fields };
   }
   if (request.path === BATCH && [404, 405, 413].includes(status)) throw new NoBatches();
+  if (request.path === ISSUE && status === 404 && !isProven) {
+    return { error: new Refused('it issues no grants; upgrade all nodes to release 3.0.0'), code: 'unsupported' };
+  }
   if (status === 404 && mayBeAbsent(request)) {
     if (isProven) return { response: undefined };
     if (answer.isSigned && (await client.isNative(signal))) {

@@ -13,7 +13,10 @@ const MAGIC = Buffer.from('NKE');
 const FORMAT_2_INFO = 'nova-kms/encrypt/v2';
 const SALT_BYTES = 32;
 const HEADER_BYTES = { 1: 37, 2: 38 };
+const AES_KEY_BYTES = 32;
 const NONCE_BYTES = 12;
+/** The length of one message's AES key and nonce. No derived key, with or without a seed, has it. */
+export const DATA_KEY_BYTES = AES_KEY_BYTES + NONCE_BYTES;
 const TAG_BYTES = 16;
 const MAX_PLAINTEXT_BYTES = 2 ** 31 - 1;
 const CHUNK_BYTES = 1 << 16;
@@ -107,8 +110,12 @@ function repairAdvice(start: string): string {
 export interface Sealer {
   /** The path of the derived key. */
   path: string;
-  /** Encrypts, once. `key` is the derived key, followed by any erasable key's seed. */
-  seal: (key: Uint8Array, generation: number) => Bytes;
+  salt: Uint8Array;
+  /**
+   * Encrypts, once. `key` is the derived key, followed by any erasable key's seed. A holder passes
+   * the data key and the salt that a node chose.
+   */
+  seal: (key: Uint8Array, generation: number, salt?: Uint8Array) => Bytes;
 }
 
 /**
@@ -130,9 +137,8 @@ export function sealer(
   const body = Buffer.from(sealed.buffer, HEADER_BYTES[2], length);
   if (typeof plaintext === 'string') body.write(plaintext);
   else body.set(plaintext);
-  const salt = saltFor(body, associatedData);
-  const inputs: KeyInputs = { format: 2, salt, erasableKey };
-  const seal = (key: Uint8Array, generation: number) => {
+  const inputs: KeyInputs = { format: 2, salt: saltFor(body, associatedData), erasableKey };
+  const seal = (key: Uint8Array, generation: number, salt = inputs.salt) => {
     const flag = Number(erasableKey !== undefined);
     const header = Buffer.concat([MAGIC, Buffer.of(2, generation, flag), salt]);
     const cipher = createCipheriv('aes-256-gcm', ...dataKey(key, inputs));
@@ -143,7 +149,7 @@ export function sealer(
     sealed.set(cipher.getAuthTag(), header.length + length);
     return asBuffer(sealed);
   };
-  return { path: pathOf(inputs), seal };
+  return { path: pathOf(inputs), salt: inputs.salt, seal };
 }
 
 /**
@@ -213,7 +219,9 @@ function bytesOrText(name: string, value: unknown): Uint8Array | string {
   throw new TypeError(`'${name}' must be a Uint8Array or a string`);
 }
 
-function dataKey(key: Uint8Array, inputs: KeyInputs): [key: Uint8Array, nonce: Uint8Array] {
+/** Expands a derived key and any erasable key's seed, unless a node has done so. */
+export function dataKey(key: Uint8Array, inputs: KeyInputs): [key: Uint8Array, nonce: Uint8Array] {
+  if (key.length === DATA_KEY_BYTES) return [key.subarray(0, AES_KEY_BYTES), key.subarray(AES_KEY_BYTES)];
   const { format, salt, erasableKey = '' } = inputs;
   const info = Buffer.from(format === 1 ? ROOT_KEY_PATH : FORMAT_2_INFO + erasableKey);
   // The first two blocks of HKDF (RFC 5869). Node's own takes at most 1,024 bytes of info, and a

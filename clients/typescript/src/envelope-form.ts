@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Answer } from './answer.js';
 import type { Party } from './channel.js';
 import { fromHex, messageHash, recover, toHex } from './ethereum.js';
+import { namesGrant, proofText, type Grant } from './grants.js';
 import { NoAnswer, type Response } from './http.js';
 import { isObject, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
@@ -19,6 +20,8 @@ export interface Prepared<Result extends Answer = Answer> {
   route: string;
   headers: Record<string, string>;
   body?: Record<string, string>;
+  /** The grant under which it is sent, and which a sealed response must name. */
+  grant?: Grant;
   /** Checks the response. Throws `NoAnswer` for a success that the node has not proven. */
   read: (response: Response) => Promise<Result> | Result;
 }
@@ -37,12 +40,12 @@ export class EnvelopeForm {
     this.#keys = keys;
   }
 
-  async prepare(request: Request, nonce: string, signal: AbortSignal): Promise<Prepared> {
+  async prepare(request: Request, nonce: string, signal: AbortSignal, grant?: Grant): Promise<Prepared> {
     const { method } = request;
     const route = routeOf(request);
     const timestamp = String(Math.floor(Date.now() / 1000));
     const signature = await this.#keys.sign(
-      `NovaKMS:AppAuth:${nonce}:${this.#node.wallet}:${timestamp}`,
+      proofText(`NovaKMS:AppAuth:${nonce}:${this.#node.wallet}:${timestamp}`, grant),
       signal,
     );
     const bound = boundOf(method, route, signature);
@@ -51,9 +54,10 @@ export class EnvelopeForm {
     return {
       method,
       route,
-      headers: proofHeaders(signature, nonce, timestamp),
+      headers: proofHeaders(signature, nonce, timestamp, grant),
+      grant,
       body: method === 'GET' ? undefined : await this.seal(fields(), signal),
-      read: (response) => this.answer(response, signature, bound, signal, true),
+      read: (response) => this.answer(response, signature, bound, signal, !grant),
     };
   }
 
@@ -140,7 +144,10 @@ export async function readResponse<Result extends Answer>(
   response: Response,
 ): Promise<Result> {
   try {
-    return await prepared.read(response);
+    const answer = await prepared.read(response);
+    if (!answer.isProven || namesGrant(answer.fields, prepared.grant)) return answer;
+    if (answer.status === 200) throw new NoAnswer("its response does not name this client's grant");
+    return { ...answer, isProven: false };
   } catch (error) {
     if (error instanceof NoAnswer) error.message += response.label;
     throw error;
@@ -156,8 +163,10 @@ export function proofHeaders(
   signature: string,
   nonce: string,
   timestamp: string,
+  grant?: Grant,
 ): Record<'x-app-signature' | 'x-app-nonce' | 'x-app-timestamp', string> {
-  return { 'x-app-signature': signature, 'x-app-nonce': nonce, 'x-app-timestamp': timestamp };
+  const asHolder = grant && { 'x-app-grant': grant.token, 'x-app-wallet': grant.holder.wallet };
+  return { 'x-app-signature': signature, 'x-app-nonce': nonce, 'x-app-timestamp': timestamp, ...asHolder };
 }
 
 /** Returns the answer with the fields that the node has proven, or else with the plain ones. */

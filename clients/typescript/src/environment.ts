@@ -22,6 +22,7 @@ const KNOWN = [
   'FALLBACK_NODES',
   'POST_QUANTUM',
   'GENERATION',
+  'GRANT_FILE',
   'CAPSULE_URL',
   'WALLET_KEY_FILE',
   'TEE_KEY_FILE',
@@ -52,6 +53,11 @@ export class Variables {
 
   constructor(environment: Environment) {
     this.#environment = environment;
+  }
+
+  /** Returns whether the variable exists, but has no value. */
+  isBlank(name: string): boolean {
+    return this.#environment[PREFIX + name] !== undefined && !this.has(name);
   }
 
   has(name: string): boolean {

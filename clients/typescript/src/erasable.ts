@@ -8,7 +8,7 @@ import { freshBytes } from './random.js';
 import type { Way } from './request.js';
 import type { Value, Written } from './values.js';
 
-const PREFIX = 'nova-kms/erasable/';
+export const PREFIX = 'nova-kms/erasable/';
 const LIVE = 1;
 // A value and not a deletion, which nodes forget, so that no restored backup brings the seed back.
 const ERASED = Buffer.of(0);

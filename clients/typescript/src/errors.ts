@@ -147,6 +147,28 @@ export class GenerationRetired extends Refused {
   }
 }
 
+/** The client's grant does not allow the request. The message names the missing right. */
+export class NotGranted extends Refused {
+  static {
+    brand(this, 'NotGranted');
+  }
+
+  constructor(message: string) {
+    super(message, 'not_granted');
+  }
+}
+
+/** No node accepts the client's grant. The code is `grant_ended` or `grant_invalid`. */
+export class GrantRefused extends Refused {
+  static {
+    brand(this, 'GrantRefused');
+  }
+
+  constructor(message: string, code = 'grant_ended') {
+    super(message, code);
+  }
+}
+
 /** The cluster's key is not the one that an account expects. The message names both addresses. */
 export class UnexpectedKey extends Refused {
   static {

@@ -5,6 +5,7 @@ import { readNode, type Node } from './directory.js';
 import { ANOTHER_REQUEST, EnvelopeForm, readResponse } from './envelope-form.js';
 import type { PostQuantum } from './environment.js';
 import { fromHex, type Hex } from './ethereum.js';
+import type { HeldGrant } from './held-grant.js';
 import { NoAnswer, type Http, type Progress } from './http.js';
 import { isObject } from './json.js';
 import type { Keys } from './keys.js';
@@ -35,7 +36,7 @@ export class NodeClient {
   readonly #passes: Passes;
   readonly #clusterKey?: Hex;
   readonly #onLatency: (client: NodeClient, ms: number) => void;
-  #isCertified = false;
+  #certifiedBy?: Hex;
   /** Whether the node has sealed a response, and has not turned this instance away since. */
   #admits = false;
 
@@ -46,6 +47,7 @@ export class NodeClient {
     clusterKey: Hex | undefined,
     onLatency: (client: NodeClient, ms: number) => void,
     postQuantum: PostQuantum,
+    private readonly held?: HeldGrant,
   ) {
     this.node = readNode(node);
     this.#url = new URL(this.node.url);
@@ -58,14 +60,15 @@ export class NodeClient {
     this.#envelopes = new EnvelopeForm(party, keys);
     this.#channels = new ChannelForm(party, keys, this.#envelopes);
     const onOpened = () => void (this.#admits = true);
-    this.#passes = new Passes(this.#url, http, this.#channels, postQuantum, onOpened);
+    this.#passes = new Passes(this.#url, http, this.#channels, postQuantum, onOpened, held);
   }
 
   /** Sends a request, and once more with an attestation if the node asks for one. */
   async ask(request: Request, signal: AbortSignal, onProgress?: Progress): Promise<Answer> {
-    if (this.#clusterKey && !this.#isCertified) {
-      await requireCertificate(this.#http, this.node, this.#clusterKey, signal);
-      this.#isCertified = true;
+    const pin = this.#clusterKey ?? this.held?.current?.clusterKey;
+    if (pin && pin !== this.#certifiedBy) {
+      await requireCertificate(this.#http, this.node, pin, signal);
+      this.#certifiedBy = pin;
       // Every node that has certificates also binds its responses.
       this.#envelopes.isNative = false;
     }
@@ -135,8 +138,8 @@ export class NodeClient {
   ): Promise<Answer> {
     const { nonce, form } = pass;
     const prepared = await (form.cipher
-      ? this.#channels.prepare(request, nonce, form, signal)
-      : this.#envelopes.prepare(request, nonce, signal));
+      ? this.#channels.prepare(request, nonce, form, signal, this.held?.current)
+      : this.#envelopes.prepare(request, nonce, signal, this.held?.current));
 
     signal.throwIfAborted();
     const doubts = doubtsOf(request);

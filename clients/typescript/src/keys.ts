@@ -1,9 +1,10 @@
 // The two key pairs that identify an instance of an app.
-import { createHash } from 'node:crypto';
+import { createHash, generateKeyPairSync } from 'node:crypto';
 import { EnvelopeCipher, type Envelope } from './envelope.js';
 import { addressOf, fromHex, messageHash, signDigest, toHex, type Hex } from './ethereum.js';
 import { Http, NoAnswer, type Response } from './http.js';
 import { secp256k1 } from './noble.js';
+import { freshBytes } from './random.js';
 import { readUrl } from './urls.js';
 
 /** The address of the Capsule runtime inside an enclave, unless its manifest changes it. */
@@ -23,6 +24,12 @@ export interface Keys {
    */
   attest?(signal: AbortSignal): Promise<{ document: string; signature: string }>;
   close?(): Promise<void>;
+}
+
+/** An instance's public keys, as in an `identity.json`. */
+export interface Identity {
+  wallet: string;
+  teePubkey: string;
 }
 
 /** Keys that the process holds itself, for apps outside a TEE. */
@@ -51,6 +58,16 @@ export class AppKeys implements Keys {
       throw new TypeError('tee must be a P-384 private key in DER (PKCS #8)');
     }
     this.publicKey = this.#envelopes.publicKey;
+  }
+
+  /** Returns new keys that exist only in this process, for the holder of a short grant. */
+  static generate(): AppKeys {
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
+    return new AppKeys(freshBytes(32), privateKey.export({ format: 'der', type: 'pkcs8' }));
+  }
+
+  get identity(): Identity {
+    return { wallet: this.address, teePubkey: toHex(this.publicKey).slice(2) };
   }
 
   sign(text: string): string {

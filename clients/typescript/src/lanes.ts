@@ -1,5 +1,5 @@
 // The kinds of calls, by what a node waits for. Each kind has its own queue and its own usual time.
-import type { Request } from './request.js';
+import { readsOthers, type Request } from './request.js';
 import { MAX_IN_FLIGHT, Slots } from './slots.js';
 
 /** Writes and charges, reads that a majority confirms, reads of one node's copy, and all others. */
@@ -15,7 +15,7 @@ export function laneOf({ method, fields, doubt, entries }: Request): Lane {
   }
   if (doubt) return 'change';
   if (method === 'GET') return fields.consistent === false ? 'ownCopy' : 'read';
-  return 'usage' in fields ? 'read' : 'key';
+  return readsOthers(fields) ? 'read' : 'key';
 }
 
 /** Returns the queues of one client. */

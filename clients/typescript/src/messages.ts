@@ -11,9 +11,10 @@ import {
   pathOf,
   sealer,
   type Bytes,
+  type KeyInputs,
 } from './encryption.js';
 import { readName, seedOf, type ErasableKeys } from './erasable.js';
-import { GenerationRetired, InvalidCiphertext, NovaKmsError, Refused } from './errors.js';
+import { GenerationRetired, InvalidCiphertext, KeyErased, KeyMissing, NovaKmsError, Refused } from './errors.js';
 import type { Json } from './json.js';
 import type { LatestKeys } from './latest.js';
 import { concatBytes } from './noble.js';
@@ -23,14 +24,13 @@ import { only, type Row } from './rows.js';
 import type { Secret, Value } from './values.js';
 
 // The node works on one batch while the client works on another. Other calls keep half of the slots.
-const BATCHES_AT_ONCE = 4;
+export const BATCHES_AT_ONCE = 4;
 
 /** A row that was checked and copied, and needs only its key. */
-export interface Message<T> {
+export interface Message<T> extends KeyInputs {
   path: string;
   generation: number;
-  erasableKey?: string;
-  apply: (key: Uint8Array, generation: number) => T;
+  apply: (key: Uint8Array, generation: number, salt?: Uint8Array) => T;
 }
 
 /** A ciphertext that was checked and copied, and may have to be encrypted again. */
@@ -41,7 +41,7 @@ export interface Renewal {
   associatedData: Uint8Array;
 }
 
-interface Derived {
+export interface Derived {
   response: Json;
   key: Uint8Array;
 }
@@ -50,8 +50,8 @@ interface Derived {
 export function toEncrypt(row: Row<Uint8Array | string>): Message<Bytes> {
   const { data, associatedData = '', erasableKey } = row;
   if (erasableKey !== undefined) readName(erasableKey);
-  const { path, seal } = sealer(data, copyBytes('associatedData', associatedData), erasableKey);
-  return { path, generation: 0, erasableKey, apply: seal };
+  const { path, salt, seal } = sealer(data, copyBytes('associatedData', associatedData), erasableKey);
+  return { format: 2, salt, path, generation: 0, erasableKey, apply: seal };
 }
 
 /** Checks a ciphertext's arguments. An unacceptable header is a result, and is not thrown. */
@@ -67,7 +67,7 @@ export function toDecrypt(minGeneration: number, row: Row): Message<Secret> | No
     const inputs = inputsOf(data, erasableKey);
     if (erasableKey !== undefined) readName(erasableKey);
     const apply = opener(inputs, data, copyBytes('associatedData', associatedData));
-    return { path: pathOf(inputs), generation, erasableKey, apply };
+    return { ...inputs, path: pathOf(inputs), generation, apply };
   });
 }
 
@@ -75,9 +75,8 @@ export function toDecrypt(minGeneration: number, row: Row): Message<Secret> | No
 export function toReencrypt(minGeneration: number, row: Row): Renewal | NovaKmsError {
   const message = toDecrypt(minGeneration, row);
   if (message instanceof NovaKmsError) return message;
-  const { data, associatedData = '', erasableKey } = row;
-  const unchanged =
-    inputsOf(data, erasableKey).format === 2 ? asBuffer(new Uint8Array(data)) : undefined;
+  const { data, associatedData = '' } = row;
+  const unchanged = message.format === 2 ? asBuffer(new Uint8Array(data)) : undefined;
   return { message, unchanged, associatedData: copyBytes('associatedData', associatedData) };
 }
 
@@ -89,11 +88,11 @@ export class MessageCipher {
   readonly #stored = new Map<string, Value | undefined>();
 
   constructor(
-    private readonly batches: Batches,
+    protected readonly batches: Batches,
     private readonly erasable: ErasableKeys,
-    private readonly latest: LatestKeys,
-    private readonly policy: Policy | undefined,
-    private readonly newDeadline: () => Deadline,
+    protected readonly latest: LatestKeys,
+    protected readonly policy: Policy | undefined,
+    protected readonly newDeadline: () => Deadline,
   ) {}
 
   /** Encrypts in the `chosen` generation, or else in the latest one. */
@@ -104,18 +103,18 @@ export class MessageCipher {
   ): Promise<(Bytes | NovaKmsError)[]> {
     const fetchKeys = async (generation: number) => {
       const page = messages.map((message) => ({ ...message, generation }));
-      const keyOf = await this.#fetch(page, deadline);
+      const keyOf = await this.fetch(page, deadline);
       return page.map((message) => ({ message, ...only([keyOf(message)]) }));
     };
     const found =
       chosen === undefined ? await this.latest.derive(fetchKeys, deadline) : await fetchKeys(chosen);
-    return found.map(({ message, key }) => this.#apply(message, key));
+    return found.map(({ message, key }) => this.apply(message, key));
   }
 
   /** Decrypts each message with the format and the generation that it names. */
   async decrypt(messages: (Message<Secret> | NovaKmsError)[]): Promise<(Secret | NovaKmsError)[]> {
     const valid = messages.filter((message) => 'apply' in message);
-    const keyOf = await this.#fetch(valid, this.newDeadline());
+    const keyOf = await this.fetch(valid, this.newDeadline());
     return messages.map((one) => ('apply' in one ? this.#open(one, keyOf(one)) : one));
   }
 
@@ -130,7 +129,7 @@ export class MessageCipher {
     // The response with a single row's key names the latest generation, which saves asking for it.
     const isEarly = chosen === undefined && renewals.length === 1 && this.latest.isStale();
     const single = isEarly ? valid[0]?.message : undefined;
-    const early = single && (await this.#fetch([single], deadline));
+    const early = single && (await this.fetch([single], deadline));
     const report = single && early?.(single);
     const target =
       report && 'key' in report
@@ -140,7 +139,7 @@ export class MessageCipher {
     const isCurrent = ({ unchanged, message: { generation } }: Renewal) =>
       unchanged && (chosen === undefined ? generation === target : generation >= target);
     const old = valid.filter((one) => !isCurrent(one));
-    const keyOf = early ?? (await this.#fetch(old.map(({ message }) => message), deadline));
+    const keyOf = early ?? (await this.fetch(old.map(({ message }) => message), deadline));
     const oldKeys = old.map(({ message }) => keyOf(message)).filter((one) => 'key' in one);
     if (chosen === undefined) this.latest.note(oldKeys.map(({ response }) => response));
     const opened = old.map(({ message }) => this.#open(message, keyOf(message)));
@@ -161,7 +160,8 @@ export class MessageCipher {
   }
 
   #open(message: Message<Secret>, derived: Derived | NovaKmsError): Secret | NovaKmsError {
-    if ('key' in derived) return this.#apply(message, derived.key);
+    if ('key' in derived) return this.apply(message, derived.key);
+    if (derived instanceof KeyErased || derived instanceof KeyMissing) return derived;
     // Rows can share a key, and each needs an error of its own for its index.
     if (derived instanceof GenerationRetired) return new GenerationRetired(derived.message);
     if (!(derived instanceof Refused && derived.code === UNKNOWN_GENERATION)) throw derived;
@@ -171,7 +171,7 @@ export class MessageCipher {
     );
   }
 
-  #apply<T>({ apply, generation, erasableKey }: Message<T>, key: Uint8Array): T | NovaKmsError {
+  protected apply<T>({ apply, generation, erasableKey }: Message<T>, key: Uint8Array): T | NovaKmsError {
     return orError(() => {
       if (erasableKey === undefined) return apply(key, generation);
       const seed = seedOf(erasableKey, this.#stored.get(erasableKey));
@@ -180,7 +180,7 @@ export class MessageCipher {
   }
 
   /** Reads the new erasable keys, and returns a look-up of each message's derived key. */
-  async #fetch(
+  protected async fetch(
     messages: Message<unknown>[],
     deadline: Deadline,
   ): Promise<(message: Message<unknown>) => Derived | NovaKmsError> {
@@ -205,7 +205,8 @@ function idOf({ path, generation }: Message<unknown>): string {
   return `${generation} ${path}`;
 }
 
-function orError<T>(work: () => T): T | NovaKmsError {
+/** Returns the result of `work`, or the `NovaKmsError` that it throws. */
+export function orError<T>(work: () => T): T | NovaKmsError {
   try {
     return work();
   } catch (error) {

@@ -4,6 +4,7 @@ import type { Channel, ChannelForm, Opened } from './channel-form.js';
 import { Deadline } from './deadline.js';
 import { readResponse } from './envelope-form.js';
 import { POST_QUANTUM, type PostQuantum } from './environment.js';
+import type { HeldGrant } from './held-grant.js';
 import { NoAnswer, type Http, type Response } from './http.js';
 import { optionalText } from './json.js';
 
@@ -39,7 +40,14 @@ export class Passes {
   #channel?: Channel;
   #opening?: Promise<unknown>;
 
-  constructor(url: URL, http: Http, channels: ChannelForm, mode: PostQuantum, onOpened: () => void) {
+  constructor(
+    url: URL,
+    http: Http,
+    channels: ChannelForm,
+    mode: PostQuantum,
+    onOpened: () => void,
+    private readonly held?: HeldGrant,
+  ) {
     this.#url = url;
     this.#http = http;
     this.#channels = channels;
@@ -114,7 +122,7 @@ export class Passes {
   }
 
   async #open(nonce: string, signal: AbortSignal): Promise<[Opened, Response]> {
-    const prepared = await this.#channels.prepareOpening(nonce, signal);
+    const prepared = await this.#channels.prepareOpening(nonce, signal, this.held?.current);
     const response = await this.#http.send(this.#url, { ...prepared, signal }).catch(hadNoEffect);
     const answer = await readResponse(prepared, response);
     if (answer.channel) {

@@ -6,6 +6,8 @@ import { freshBytes } from './random.js';
 
 export const BATCH = '/kms/batch';
 export const DATA = '/kms/data';
+export const ISSUE = '/kms/grants/issue';
+export const MESSAGE_KEY = '/kms/message-key';
 
 /** A path that the client derives only to learn about the node. */
 export const PROBE_PATH = 'nova-kms/version';
@@ -81,6 +83,8 @@ export interface Request {
 
 /** A way to the cluster. */
 export interface Way {
+  /** Whether the client acts under a grant. */
+  readonly isHolder?: boolean;
   /** Returns the response, or undefined if it is proven that the key has no value. */
   ask(request: Request, deadline: Deadline): Promise<Json | undefined>;
   close(): Promise<void>;
@@ -172,8 +176,13 @@ export function asConsistent(get: Request): Request {
 /** Returns whether the request is one operation that a node has carried out without its peers. */
 export function isLocal(request: Request, response: Json): boolean {
   const { method, entries, doubt, fields } = request;
-  if (method === 'POST') return !(entries || doubt || 'usage' in fields);
+  if (method === 'POST') return !(entries || doubt || readsOthers(fields));
   return isPlainGet(request) && !response.fresh;
+}
+
+/** Returns whether a request for a key also reads a value that a majority must confirm. */
+export function readsOthers(fields: Json): boolean {
+  return 'usage' in fields || 'erasable_key' in fields;
 }
 
 /** Returns the extra time that a request needs on slow links, which is 0 unless it is large. */
@@ -219,7 +228,9 @@ export function ignored(request: Request, response: Json): string | undefined {
   if ((response.policy_hash ?? undefined) !== policyHash) {
     return "it ignored the key's policy, as a native node does; use other nodes";
   }
-  if ((response.generation ?? 0) !== (fields.generation ?? 0)) {
+  const [generation, asked] = [response.generation ?? 0, fields.generation ?? 0];
+  const isChosenByNode = request.path === MESSAGE_KEY && !('salt' in fields);
+  if (generation !== asked && !(isChosenByNode && Number(generation) > Number(asked))) {
     return "it ignored the key's generation, as a native node does; use other nodes";
   }
   if (fields.proof && !isObject(response.proof)) {

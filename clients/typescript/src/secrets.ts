@@ -7,6 +7,9 @@ const NAME = /^\w[\w.-]{0,127}$/;
 const FIRST_POLL_MS = 250;
 const LONGEST_POLL_MS = 2000;
 
+/** The prefix of the keys under which secrets are stored. */
+export const SECRETS = 'nova-kms/secrets/';
+
 /** The key under which an app names its admins. */
 export const ADMINS = 'nova-kms/admins';
 
@@ -17,7 +20,7 @@ export function secretKey(name: string): string {
       "a secret's name must have 1 to 128 letters, digits, '_', '.' or '-', and not start with the last two",
     );
   }
-  return `nova-kms/secrets/${name}`;
+  return SECRETS + name;
 }
 
 /** Returns whether a secret's stored value has the form of a secret with a policy. */

@@ -19,10 +19,12 @@ import {
 } from './environment.js';
 import { readUnsigned, type Hex } from './ethereum.js';
 import { Fallback } from './fallback.js';
+import { HeldGrant, type GrantSource } from './held-grant.js';
 import { Http } from './http.js';
 import { AppKeys, CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
 import { Registry } from './registry.js';
 import type { Way } from './request.js';
+import { resembles } from './spelling.js';
 import { readUrl } from './urls.js';
 
 const DURATION = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/i;
@@ -49,21 +51,25 @@ export interface ClusterOptions {
    * `NOVA_KMS_CLIENT_POST_QUANTUM`, or else `require`. No option lifts that variable's `require`.
    */
   postQuantum?: PostQuantum;
+  /** Makes the client act for the app that issued it. The default is `NOVA_KMS_CLIENT_GRANT_FILE`. */
+  grant?: GrantSource;
 }
 
 /** Returns the way, the time limit and the generation that the variables describe. */
 export function configuredWay(
   environment: Environment,
+  options: Pick<ClusterOptions, 'grant'>,
 ): [way: Way, timeoutMs?: number, generation?: number] {
   const variables = new Variables(environment);
   const pin = pinOf({}, variables);
   const postQuantum = postQuantumOf({}, variables);
+  const held = grantOf(options, variables);
   const timeoutMs = variables.optional('DEADLINE', duration);
   const via = variables.required('VIA', (text) => text.toLowerCase());
   const capsule = variables.optional('CAPSULE_URL', url) ?? CAPSULE_URL;
   if (via === 'capsule') {
     const trustsAbsence = variables.optional('TRUSTS_ABSENCE', boolean) ?? false;
-    return [capsuleWay(capsule, trustsAbsence, pin, postQuantum, variables), timeoutMs];
+    return [capsuleWay(capsule, trustsAbsence, pin, postQuantum, held, variables), timeoutMs];
   }
   if (via !== 'nodes') throw new TypeError(`${PREFIX}VIA must be 'nodes' or 'capsule'`);
   const http = variables.optional('CA_FILE', (path) => new Http(path)) ?? new Http();
@@ -75,17 +81,18 @@ export function configuredWay(
     trustsPublic: true,
   });
   const keys = keysOf(variables, capsule);
-  const clusterKey = requiredPinOf({}, variables);
+  const clusterKey = held ? pin : requiredPinOf({}, variables);
   const fallbacks = variables.optional('FALLBACK_NODES', urls);
-  const directory = withFallback(registry, fallbacks, http, clusterKey);
-  const cluster = new Cluster(directory, keys, http, clusterKey, postQuantum);
+  const directory = withFallback(registry, fallbacks, http, clusterKey ?? held?.current?.clusterKey);
+  const cluster = new Cluster(directory, keys, http, clusterKey, postQuantum, held);
   return [cluster, timeoutMs, generationOf(variables)];
 }
 
 /** Returns the way that calls the nodes directly. */
 export function clusterWay(nodes: readonly Node[] | Directory, options: ClusterOptions): Way {
   const { keys = new CapsuleKeys(), caFile, fallbackNodes } = options;
-  const pin = nodes instanceof Registry ? requiredPinOf(options) : pinOf(options);
+  const held = grantOf(options);
+  const pin = nodes instanceof Registry && !held ? requiredPinOf(options) : pinOf(options);
   const postQuantum = postQuantumOf(options);
   const http = new Http(caFile);
   const given: unknown = fallbackNodes;
@@ -93,12 +100,13 @@ export function clusterWay(nodes: readonly Node[] | Directory, options: ClusterO
     throw new TypeError("'fallbackNodes' must be an array of URLs, and needs a Registry");
   }
   if (!(nodes instanceof Registry)) {
-    return new Cluster('nodes' in nodes ? nodes : listed(nodes), keys, http, pin, postQuantum);
+    return new Cluster('nodes' in nodes ? nodes : listed(nodes), keys, http, pin, postQuantum, held);
   }
   const fallbacks =
     fallbackNodes?.map((text) => readNodeUrl("each of 'fallbackNodes'", text)) ??
     new Variables(process.env).optional('FALLBACK_NODES', urls);
-  return new Cluster(withFallback(nodes, fallbacks, http, pin), keys, http, pin, postQuantum);
+  const directory = withFallback(nodes, fallbacks, http, pin ?? held?.current?.clusterKey);
+  return new Cluster(directory, keys, http, pin, postQuantum, held);
 }
 
 /** Returns the way through the Capsule runtime, unless a setting needs the client to choose nodes. */
@@ -107,8 +115,14 @@ export function capsuleWay(
   trustsAbsence: boolean,
   pin: Hex | undefined,
   postQuantum: PostQuantum | undefined,
+  held: HeldGrant | undefined,
   variables = new Variables(process.env),
 ): Way {
+  if (held) {
+    throw new TypeError(
+      `a grant, as in ${PREFIX}GRANT_FILE, needs ${PREFIX}VIA=nodes or NovaKms.nodes(), because the Capsule runtime calls the nodes as this instance's own app`,
+    );
+  }
   if (postQuantum === 'require') {
     throw new TypeError(
       `${POST_QUANTUM}=require needs ${PREFIX}VIA=nodes or NovaKms.nodes(), because the Capsule runtime has no post-quantum channels`,
@@ -125,6 +139,25 @@ export function capsuleWay(
     );
   }
   return new Capsule(url, trustsAbsence);
+}
+
+/**
+ * Returns a new client's grant: that of its options, or else of its variables. A misspelled option
+ * is an error, because the client would act for its own app instead.
+ */
+export function grantOf(
+  options: Pick<ClusterOptions, 'grant'>,
+  variables = new Variables(process.env),
+): HeldGrant | undefined {
+  const misspelled = Object.keys(options).find(
+    (name) => name !== 'grant' && (/grant/i.test(name) || resembles(name, 'grant')),
+  );
+  if (misspelled) throw new TypeError(`'${misspelled}' is not an option; rename it to 'grant'`);
+  if (options.grant !== undefined) return new HeldGrant(options.grant);
+  if (variables.isBlank('GRANT_FILE')) {
+    throw new TypeError(`${PREFIX}GRANT_FILE is empty; to act as this instance's app, unset it`);
+  }
+  return variables.optional('GRANT_FILE', (path) => new HeldGrant(path));
 }
 
 function withFallback(

@@ -11,7 +11,7 @@ from .batches import successes
 from .encryption import DataKey, Header, seal
 from .errors import InvalidCiphertext, KeyErased, KeyMissing, NotGranted, NovaKmsError, Refused
 from .generations import check_generation, generations_of
-from .messages import _BATCHES_AT_ONCE, Message, MessageCipher
+from .messages import BATCHES_AT_ONCE, Message, MessageCipher
 from .operations import Operation, Response, derived_key, malformed
 from .policy import Policy
 from .request import MESSAGE_KEY, Deadline, Request
@@ -96,7 +96,7 @@ class HolderCipher(MessageCipher):
         operations = [cast("Operation", _MessageKey(h, self._policy, is_new)) for h in headers]
         return [
             _OF_THE_ROW[r.code](str(r)) if isinstance(r, Refused) and r.code in _OF_THE_ROW else r
-            for r in await self._batches.run(operations, deadline, _BATCHES_AT_ONCE)
+            for r in await self._batches.run(operations, deadline, BATCHES_AT_ONCE)
         ]
 
 

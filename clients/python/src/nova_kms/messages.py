@@ -19,7 +19,7 @@ from .rows import Row, RowResult
 from .values import Value
 
 # The node works on one batch while the client works on another. Other calls keep half of the slots.
-_BATCHES_AT_ONCE = 4
+BATCHES_AT_ONCE = 4
 
 
 class Message(NamedTuple):
@@ -188,7 +188,7 @@ class MessageCipher:
         }
         reads = map(self._erasable.read_operation, names)
         results = await self._batches.run(
-            [*reads, *derivations.values()], deadline, _BATCHES_AT_ONCE
+            [*reads, *derivations.values()], deadline, BATCHES_AT_ONCE
         )
         self._stored.update(zip(names, successes(results[: len(names)]), strict=True))
         responses = dict(zip(derivations, results[len(names) :], strict=True))

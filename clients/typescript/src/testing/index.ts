@@ -3,6 +3,7 @@ import { NovaKms } from '../client.js';
 import { Conflict, Undecided, type NovaKmsError } from '../errors.js';
 import { readBytes, toHex } from '../ethereum.js';
 import { readGeneration } from '../generations.js';
+import type { Grant } from '../grants.js';
 import { readText } from '../json.js';
 import { sha256 } from '../noble.js';
 import { checkOptions } from '../options.js';
@@ -78,6 +79,16 @@ export class FakeKms extends NovaKms {
   /** Refuses to derive or sign below a generation, as after `nova-kms key min-generation`. */
   setMinGeneration(generation: number): void {
     this.#node.keyring.setMinGeneration(readGeneration('generation', generation));
+  }
+
+  /** Returns the client of the holder of a grant that this fake has issued. */
+  holding(grant: Grant): NovaKms {
+    return new NovaKms(this.#node.holding(grant.token));
+  }
+
+  /** Ends all grants of this name so far, as `nova-kms grant revoke` does. */
+  revokeGrant(name: string): void {
+    this.#node.grants.revoke(name);
   }
 
   /** Moves the fake's clock, which otherwise stands still. TTLs and policies use it. */

@@ -38,9 +38,10 @@ export class Store {
     return record && this.nowMs <= record.expiresAtMs ? record : undefined;
   }
 
-  page({ prefix, limit, after = '' }: PageFields): Json {
+  page({ prefix, limit, after = '' }: PageFields, isVisible: (key: string) => boolean = () => true): Json {
     const keys = [...this.#records.keys()]
       .filter((key) => key.startsWith(prefix) && byUtf8(key, after) > 0 && this.get(key))
+      .filter(isVisible)
       .sort(byUtf8);
     const next = keys.length > limit ? keys[limit - 1] : undefined;
     return { keys: keys.slice(0, limit), prefix, next, complete: true };
