@@ -1,4 +1,5 @@
 import io.novakms.client.Algorithm;
+import io.novakms.client.Grant;
 import io.novakms.client.InstanceKeys;
 import io.novakms.client.Node;
 import io.novakms.client.Nodes;
@@ -52,7 +53,7 @@ public final class Conformance {
       if (ask.path("do").asString().equals("connect")) {
         boolean isCapsule = text(ask, "mode").equals("capsule");
         kms = isCapsule ? capsule(ask) : connect(ask, List.of(args).contains("--registry"));
-        answer.put("mode", isCapsule ? "capsule" : "direct");
+        answer.put("mode", isCapsule ? "capsule" : "direct").put("grant", ask.has("grant"));
       } else {
         // What is left of the time is for the way back.
         Duration deadline = Duration.ofMillis(ask.path("deadline_ms").asLong() * 4 / 5);
@@ -75,6 +76,9 @@ public final class Conformance {
     }
     JsonNode app = ask.path("app");
     Nodes nodes = isByRegistry ? registered(ask).pinnedTo("none") : listed(ask.path("nodes"));
+    if (ask.has("grant")) {
+      nodes = nodes.withGrant(() -> Grant.parse(ask.get("grant").toString()));
+    }
     return NovaKms.nodes(
         text(ask, "post_quantum").equals("prefer")
             ? nodes.withPostQuantum(PostQuantum.PREFER)
@@ -163,6 +167,7 @@ public final class Conformance {
                 .orElseGet(() -> kms.sign(key, algorithm(ask), message));
         answer.put("signature", signed.signature());
       }
+      case "issue_grant" -> answer.set("grant", JSON.readTree(issue(kms, ask).json()));
       default -> carryOutEncryption(kms, ask, answer);
     }
   }
@@ -188,6 +193,15 @@ public final class Conformance {
       case "erase_key" -> kms.eraseKey(text(ask, "name"));
       default -> fail(answer, "unsupported", "this client has no such call");
     }
+  }
+
+  private static Grant issue(NovaKms kms, JsonNode ask) {
+    JsonNode holder = ask.path("holder");
+    return kms.issueGrant(
+        text(ask, "name"),
+        Grant.Holder.of(text(holder, "wallet"), text(holder, "teePubkey")),
+        ask.path("allow").valueStream().map(JsonNode::asString).toList(),
+        Duration.ofSeconds(ask.path("valid_seconds").asLong()));
   }
 
   /** Returns the request's policy, and adds its hash to the answer. */

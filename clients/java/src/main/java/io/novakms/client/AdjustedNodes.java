@@ -11,13 +11,16 @@ final class AdjustedNodes extends Nodes {
   private final Optional<String> clusterKey;
   private final List<URI> fallback;
   private final Optional<PostQuantum> postQuantum;
+  private final Optional<HeldGrant> grant;
 
   AdjustedNodes(
       Nodes source,
       boolean mayBeOlder,
       Optional<String> clusterKey,
       List<URI> fallback,
-      Optional<PostQuantum> postQuantum) {
+      Optional<PostQuantum> postQuantum,
+      Optional<HeldGrant> grant) {
+    this.grant = grant;
     this.postQuantum = postQuantum;
     this.source = source;
     this.mayBeOlder = mayBeOlder;
@@ -83,6 +86,11 @@ final class AdjustedNodes extends Nodes {
   @Override
   Optional<PostQuantum> postQuantum() {
     return postQuantum;
+  }
+
+  @Override
+  Optional<HeldGrant> grant() {
+    return grant;
   }
 
   @Override

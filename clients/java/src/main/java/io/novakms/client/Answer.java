@@ -12,9 +12,16 @@ import tools.jackson.databind.node.ObjectNode;
  * @param method of the request
  * @param route path and query of the request
  * @param requestSignature of the request
+ * @param grant the id of the request's grant; empty if it has none
  */
-record Answer(HttpResponse<byte[]> http, String method, String route, String requestSignature) {
+record Answer(
+    HttpResponse<byte[]> http, String method, String route, String requestSignature, String grant) {
   private static final long MAX_WAIT_SECONDS = 3600;
+
+  /** Describes the response to a request without a proof. */
+  Answer(HttpResponse<byte[]> http, String route) {
+    this(http, "GET", route, "", "");
+  }
 
   int status() {
     return http.statusCode();

@@ -136,7 +136,7 @@ final class AnswerCheck {
       throw notBelieved(answer, "the instance's keys could not open it: " + e.said(), e);
     }
     boolean isOfThisRequest =
-        content.has("bound") || node.binds()
+        content.has("bound") || node.binds() || !answer.grant().isEmpty()
             ? isBound(answer, content.path("bound"))
             // It has what no request has, and was not seen before.
             : content.has("app_id") && opened.add(envelope.nonce());
@@ -150,6 +150,9 @@ final class AnswerCheck {
     boolean isRerouted =
         sha256(answer.requestSignature()).equals(bound.path("request").stringValue(null))
             && !answer.route().equals(bound.path("route").stringValue(null));
+    if (!answer.grant().equals(bound.path("grant").asString(""))) {
+      return "it does not name the request's grant";
+    }
     return "it is the response to another request"
         + (isRerouted
             ? ", whose path or query differs; check that no proxy sorts or changes them"
@@ -160,6 +163,7 @@ final class AnswerCheck {
     return answer.method().equals(bound.path("method").stringValue(null))
         && answer.route().equals(bound.path("route").stringValue(null))
         && sha256(answer.requestSignature()).equals(bound.path("request").stringValue(null))
+        && answer.grant().equals(bound.path("grant").asString(""))
         && bound.path("status").isIntegralNumber()
         && Json.asInt(bound.path("status"), 0) == answer.status();
   }

@@ -36,6 +36,10 @@ final class Batches {
     this.cluster = cluster;
   }
 
+  boolean isHolder() {
+    return cluster.isHolder();
+  }
+
   Results run(
       List<? extends Operation<?>> operations,
       OptionalInt generation,

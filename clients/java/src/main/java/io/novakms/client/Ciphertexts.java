@@ -20,6 +20,7 @@ import org.bouncycastle.crypto.params.HKDFParameters;
  */
 final class Ciphertexts {
   static final int KEY_BYTES = 32;
+  static final int MESSAGE_KEY_BYTES = 44;
 
   private static final byte[] MAGIC = {'N', 'K', 'E'};
   private static final int VERSION_AT = 3;
@@ -39,11 +40,17 @@ final class Ciphertexts {
   /** Encrypts, and wipes {@code key}: the derived key, followed by any erasable key's seed. */
   static byte[] encrypt(
       byte[] key, int generation, KeyInputs inputs, byte[] plaintext, byte[] associatedData) {
+    return seal(messageKey(key, inputs), generation, inputs, plaintext, associatedData);
+  }
+
+  /** Encrypts with a {@link #messageKey}, and wipes it. */
+  static byte[] seal(
+      byte[] key, int generation, KeyInputs inputs, byte[] plaintext, byte[] associatedData) {
     byte[] header = header(generation, inputs);
     int length = checkedLength(plaintext.length);
     byte[] ciphertext = Arrays.copyOf(header, header.length + length + TAG_BYTES);
     try {
-      cipher(Cipher.ENCRYPT_MODE, key, inputs, header, associatedData)
+      cipher(Cipher.ENCRYPT_MODE, key, header, associatedData)
           .doFinal(plaintext, 0, length, ciphertext, header.length);
       return ciphertext;
     } catch (GeneralSecurityException e) {
@@ -78,9 +85,14 @@ final class Ciphertexts {
 
   /** Decrypts a ciphertext that {@link #inputs} has accepted, and wipes {@code key}. */
   static byte[] decrypt(byte[] key, KeyInputs inputs, byte[] ciphertext, byte[] associatedData) {
+    return open(messageKey(key, inputs), inputs, ciphertext, associatedData);
+  }
+
+  /** Decrypts with a {@link #messageKey}, and wipes it. */
+  static byte[] open(byte[] key, KeyInputs inputs, byte[] ciphertext, byte[] associatedData) {
     byte[] header = Arrays.copyOf(ciphertext, headerBytes(inputs.format()));
     try {
-      return cipher(Cipher.DECRYPT_MODE, key, inputs, header, associatedData)
+      return cipher(Cipher.DECRYPT_MODE, key, header, associatedData)
           .doFinal(ciphertext, header.length, ciphertext.length - header.length);
     } catch (AEADBadTagException e) {
       throw new InvalidCiphertext(
@@ -164,15 +176,20 @@ final class Ciphertexts {
     return FLAG_AT + (format == 2 ? 1 : 0) + KeyInputs.SALT_BYTES;
   }
 
+  /** Returns a message's AES key followed by its nonce, and wipes {@code key}. */
+  static byte[] messageKey(byte[] key, KeyInputs inputs) {
+    byte[] material = new byte[MESSAGE_KEY_BYTES];
+    HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
+    hkdf.init(new HKDFParameters(key, inputs.salt(), inputs.info()));
+    hkdf.generateBytes(material, 0, material.length);
+    Arrays.fill(key, (byte) 0);
+    return material;
+  }
+
   /** Each message has its own key, so GCM's limit on messages per key does not apply. */
-  private static Cipher cipher(
-      int mode, byte[] key, KeyInputs inputs, byte[] header, byte[] associatedData)
+  private static Cipher cipher(int mode, byte[] material, byte[] header, byte[] associatedData)
       throws GeneralSecurityException {
-    byte[] material = new byte[KEY_BYTES + NONCE_BYTES];
     try {
-      HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
-      hkdf.init(new HKDFParameters(key, inputs.salt(), inputs.info()));
-      hkdf.generateBytes(material, 0, material.length);
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       cipher.init(
           mode,
@@ -182,7 +199,6 @@ final class Ciphertexts {
       cipher.updateAAD(associatedData);
       return cipher;
     } finally {
-      Arrays.fill(key, (byte) 0);
       Arrays.fill(material, (byte) 0);
     }
   }

@@ -14,6 +14,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,7 @@ final class ClientSettings {
 
   private static final String POST_QUANTUM = "post-quantum";
   private static final String GENERATION = "generation";
+  private static final String GRANT_FILE = "grant-file";
   private static final Set<String> SAFEGUARDS =
       Set.of(PREFIX + PIN, PREFIX + POST_QUANTUM, PREFIX + GENERATION);
 
@@ -87,18 +89,26 @@ final class ClientSettings {
    * @throws IllegalStateException where a setting is missing or wrong; the message names it
    */
   NovaKms connect() {
+    return connect(Optional.empty());
+  }
+
+  /** As {@link #connect()}, with any grants that the code supplies. */
+  NovaKms connect(Optional<Supplier<Grant>> grants) {
     URI capsule = setting("capsule-url", ClientSettings::url).orElse(CapsuleApi.LOCAL);
     Optional<Duration> deadline = setting("deadline", ClientSettings::deadline);
     // A misspelled name explains a missing setting, so it is reported first.
     pin();
     String via = needed("via", text -> text);
+    if (grants.isPresent() && via.equals("capsule")) {
+      throw wrong("via", "must be 'nodes', because the Capsule runtime can't hold a grant", null);
+    }
     return switch (via) {
       case "capsule" ->
           capsule(
               capsule,
               setting("trusts-absence", Boolean::valueOf).orElse(false),
               deadline.orElse(NovaKms.DEADLINE));
-      case "nodes" -> configuredCluster(capsule, deadline);
+      case "nodes" -> configuredCluster(capsule, deadline, grants);
       default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
     };
   }
@@ -126,6 +136,9 @@ final class ClientSettings {
     if (find("fallback-nodes").isPresent()) {
       throw wrong("fallback-nodes", why, null);
     }
+    if (lookup.apply(PREFIX + GRANT_FILE) != null) {
+      throw wrong(GRANT_FILE, why, null);
+    }
     if (setting(POST_QUANTUM, ClientSettings::mode).equals(Optional.of(PostQuantum.REQUIRE))) {
       throw wrong(
           POST_QUANTUM,
@@ -150,10 +163,18 @@ final class ClientSettings {
 
   private NovaKms cluster(Nodes given, InstanceKeys keys, Http http, Optional<Duration> deadline) {
     Optional<String> choice = choice(given.clusterKey());
-    if (choice.isEmpty() && given.isOnChain()) {
+    Optional<HeldGrant> grant = given.grant().or(this::grant);
+    if (choice.isEmpty() && grant.isEmpty() && given.isOnChain()) {
       choice = Optional.of(developmentPin());
     }
-    Nodes nodes = given.withClusterKey(choice.filter(ClientSettings::isPin));
+    Nodes nodes =
+        grant
+            .map(given::holding)
+            .orElse(given)
+            .withClusterKey(
+                choice
+                    .filter(ClientSettings::isPin)
+                    .or(() -> grant.map(held -> Nodes.PIN_OF_GRANT)));
     if (nodes.fallback().isEmpty()) {
       nodes = nodes.withFallback(setting("fallback-nodes", ClientSettings::urls).orElse(List.of()));
     }
@@ -169,6 +190,20 @@ final class ClientSettings {
         deadline.orElse(NovaKms.DEADLINE),
         deadline.isEmpty(),
         generation());
+  }
+
+  /** Returns the grant of the settings, whose file must be readable now. */
+  Optional<HeldGrant> grant() {
+    if (lookup.apply(PREFIX + GRANT_FILE) != null && find(GRANT_FILE).isEmpty()) {
+      throw wrong(GRANT_FILE, "is empty; name a grant, or unset it to act as an instance", null);
+    }
+    return setting(
+        GRANT_FILE,
+        file -> {
+          Supplier<Grant> reader = () -> Grant.parse(read(file));
+          reader.get();
+          return new HeldGrant(reader, true, InstantSource.system());
+        });
   }
 
   /** Returns the generation for calls that name none, if it is set. */
@@ -247,14 +282,16 @@ final class ClientSettings {
     return inCode.or(() -> configured);
   }
 
-  private NovaKms configuredCluster(URI capsule, Optional<Duration> deadline) {
+  private NovaKms configuredCluster(
+      URI capsule, Optional<Duration> deadline, Optional<Supplier<Grant>> grants) {
     URI rpc = needed("rpc-url", ClientSettings::url);
     String contract = needed("registry", Wallets::normal);
     BigInteger appId = needed("kms-app-id", BigInteger::new);
     InstanceKeys keys = keys(capsule);
     Http http = http();
     Registry registry = new Registry(rpc, contract, find("ca-file").map(file -> http));
-    Nodes nodes = new RegisteredNodes(registry, appId, Pauses::new);
+    Nodes registered = new RegisteredNodes(registry, appId, Pauses::new);
+    Nodes nodes = grants.map(registered::withGrant).orElse(registered);
     boolean hasOlder = setting("older-nodes", Boolean::valueOf).orElse(false);
     return cluster(hasOlder ? nodes.withOlderOnes() : nodes, keys, http, deadline);
   }

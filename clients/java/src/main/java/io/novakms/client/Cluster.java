@@ -23,6 +23,7 @@ final class Cluster implements Requests {
 
   private final Nodes nodes;
   private final InstanceKeys keys;
+  private final Optional<HeldGrant> grant;
   private final Http http;
   private final PostQuantum postQuantum;
   private final Function<Deadline, Pauses> retries;
@@ -83,6 +84,7 @@ final class Cluster implements Requests {
     this.nodes = nodes.fallback().isEmpty() ? nodes : new FallbackNodes(nodes, http, retries);
     this.postQuantum = nodes.postQuantum().orElse(PostQuantum.REQUIRE);
     this.keys = keys;
+    this.grant = nodes.grant();
     this.http = http;
     this.background = lifetime.covering(http::inBackground);
   }
@@ -90,6 +92,20 @@ final class Cluster implements Requests {
   @Override
   public void close(boolean isView) {
     lifetime.close(isView);
+  }
+
+  @Override
+  public boolean isHolder() {
+    return grant.isPresent();
+  }
+
+  @Override
+  public String sign(String text) {
+    try {
+      return lifetime.call(() -> keys.sign(text));
+    } catch (NodeException e) {
+      throw new NovaKmsException.Unavailable("the wallet did not sign: " + e.getMessage(), e);
+    }
   }
 
   private void release() {
@@ -106,6 +122,7 @@ final class Cluster implements Requests {
   }
 
   private Outcome askInRounds(Request request, Deadline deadline) {
+    grant.ifPresent(held -> held.renewIfDue(deadline));
     Call call = new Call(request);
     Failures failures = call.failures;
     deadline.extendDefault(Duration.ofSeconds(call.transferSeconds));
@@ -120,6 +137,7 @@ final class Cluster implements Requests {
       }
       do {
         List<Node> round = nodes.now(deadline);
+        Optional<Grant> used = grant.map(HeldGrant::current);
         Optional<Outcome> outcome = askEach(round, call, deadline);
         if (outcome.isEmpty() && call.isAdapted) {
           // The plain read may succeed although the consistent one did not.
@@ -133,6 +151,9 @@ final class Cluster implements Requests {
           break;
         }
         if (failures.isCallerRefused()) {
+          if (used.isPresent() && grant.orElseThrow().replaces(used.get(), deadline)) {
+            continue;
+          }
           nodes.allRefuse(deadline);
         } else {
           nodes.noneAnswers();
@@ -315,6 +336,7 @@ final class Cluster implements Requests {
         http,
         Clock.systemUTC(),
         nodes.clusterKey(),
+        grant,
         postQuantum,
         time -> choice.measured(node, time));
   }

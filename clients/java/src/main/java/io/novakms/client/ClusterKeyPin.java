@@ -2,6 +2,7 @@ package io.novakms.client;
 
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
@@ -11,41 +12,42 @@ final class ClusterKeyPin {
 
   private static final int MAX_CERTIFICATES = 64;
 
-  private final String clusterKey;
+  private final Supplier<String> pin;
   private final Http http;
   private final Node node;
-  private volatile boolean isCertified;
+  private volatile String certifiedBy;
 
   /** Pins the cluster key with this address, which must be in lower case. */
-  ClusterKeyPin(Node node, String clusterKey, Http http) {
+  ClusterKeyPin(Node node, Supplier<String> pin, Http http) {
     this.node = node;
-    this.clusterKey = clusterKey;
+    this.pin = pin;
     this.http = http;
   }
 
   /**
    * Checks that the pinned key has signed the wallet and the key that the node is listed with. A
-   * node that has passed is not asked again.
+   * node that has passed is not asked again, unless a new grant brings another pin.
    *
    * @throws NodeException if it has not, or if the node can't say now
    */
   void require(TimeLimit limit) {
-    if (isCertified) {
+    String clusterKey = pin.get();
+    if (clusterKey.equals(certifiedBy)) {
       return;
     }
     String text = "NovaKMS:NodeKey:" + node.wallet() + ":" + TeeKeys.sha256(node.teePubkey());
     if (StreamSupport.stream(certificates(limit).spliterator(), false)
         .limit(MAX_CERTIFICATES)
-        .noneMatch(signature -> isByPinnedKey(text, signature.asString("")))) {
+        .noneMatch(signature -> isBy(clusterKey, text, signature.asString("")))) {
       throw NodeException.notCertified(clusterKey);
     }
-    isCertified = true;
+    certifiedBy = clusterKey;
   }
 
   private JsonNode certificates(TimeLimit limit) {
     HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + ROUTE)).build();
     try {
-      Answer answer = new Answer(http.send(request, limit), "GET", ROUTE, "");
+      Answer answer = new Answer(http.send(request, limit), ROUTE);
       if (answer.status() == 429 || answer.status() >= 500) {
         throw answer.refusal(false);
       }
@@ -55,7 +57,7 @@ final class ClusterKeyPin {
     }
   }
 
-  private boolean isByPinnedKey(String text, String signature) {
+  private static boolean isBy(String clusterKey, String text, String signature) {
     try {
       return Wallets.signer(text, signature).equals(clusterKey);
     } catch (IllegalArgumentException e) {

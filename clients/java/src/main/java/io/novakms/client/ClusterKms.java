@@ -327,6 +327,25 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   @Override
+  public Grant issueGrant(String name, Grant.Holder holder, List<String> rights, Duration valid) {
+    ObjectNode body = Json.object().put("name", name).put("valid_seconds", valid.toSeconds());
+    body.set("holder", holder.json());
+    rights.forEach(body.putArray("allow")::add);
+    JsonNode response =
+        ask(Operation.post(Requests.ISSUE, body, Optional.empty()), Deadline.in(deadline));
+    String unsigned = Json.asText(response.path("unsigned_token"));
+    ObjectNode file = Responses.echoing(response, "name", name).asObject();
+    file.remove(List.of("bound", "unsigned_token"));
+    file.put(
+        "token", unsigned + "." + cluster.sign("NovaKMS:Grant:" + AnswerCheck.sha256(unsigned)));
+    try {
+      return new Grant(file);
+    } catch (IllegalArgumentException e) {
+      throw Responses.malformed("grant", e);
+    }
+  }
+
+  @Override
   public Results batch(List<? extends Operation<?>> operations) {
     return batches.run(
         operations, keyGeneration(), consistency, new Deadline(deadline, isDefaultDeadline));

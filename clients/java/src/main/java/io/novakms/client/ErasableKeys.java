@@ -14,7 +14,7 @@ import java.util.OptionalInt;
  * erasure applies at once. Thread-safe.
  */
 final class ErasableKeys {
-  private static final String PREFIX = "nova-kms/erasable/";
+  static final String PREFIX = "nova-kms/erasable/";
   private static final byte LIVE = 1;
   private static final int STORED_BYTES = 33;
 

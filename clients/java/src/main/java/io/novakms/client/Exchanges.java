@@ -24,6 +24,7 @@ final class Exchanges {
 
   private final Node node;
   private final InstanceKeys keys;
+  private final Optional<HeldGrant> grant;
   private final Http http;
   private final Clock clock;
   private final AnswerCheck check;
@@ -33,9 +34,19 @@ final class Exchanges {
   private final AnswerCheck strictCheck;
 
   /** The content of a request's headers that proves the wallet. */
-  private record Proof(String nonce, String timestamp, String signature) {}
+  private record Proof(String nonce, String timestamp, String signature, Optional<Grant> grant) {}
 
-  Exchanges(Node node, InstanceKeys keys, Http http, Clock clock, DoubleConsumer onLatency) {
+  /** A request with the proof that its response must be bound to. */
+  private record Signed(HttpRequest http, Proof proof) {}
+
+  Exchanges(
+      Node node,
+      InstanceKeys keys,
+      Optional<HeldGrant> grant,
+      Http http,
+      Clock clock,
+      DoubleConsumer onLatency) {
+    this.grant = grant;
     this.node = node;
     this.keys = keys;
     this.http = http;
@@ -48,7 +59,7 @@ final class Exchanges {
   /** Returns the response of {@code GET /nonce}, which has a {@code nonce}. Nothing proves it. */
   JsonNode nonce(TimeLimit limit) {
     HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/nonce")).build();
-    Answer answer = new Answer(http.send(request, limit), "GET", "/nonce", "");
+    Answer answer = new Answer(http.send(request, limit), "/nonce");
     if (answer.status() != 200) {
       throw answer.refusal(false);
     }
@@ -65,12 +76,10 @@ final class Exchanges {
     // A front can hand out a nonce twice, and signatures are deterministic.
     String route =
         plain.route() + (plain.route().contains("?") ? "&r=" : "?r=") + Hex.encode(random());
-    String timestamp = timestamp();
-    String signature =
-        keys.sign("NovaKMS:AppAuth:" + nonce + ":" + node.wallet() + ":" + timestamp);
-    ObjectNode bound = bound(method, route).put("request", AnswerCheck.sha256(signature));
+    Proof proof = proof("NovaKMS:AppAuth", nonce, timestamp(), "");
+    ObjectNode bound = bound(method, route).put("request", AnswerCheck.sha256(proof.signature()));
     Optional<String> body = plain.body().map(fields -> envelope(fields, bound));
-    HttpRequest request = request(method, route, body, new Proof(nonce, timestamp, signature));
+    Signed request = request(method, route, body, proof);
     return send(plain, request, route, limit, answer -> signed(check, answer, nextNonce));
   }
 
@@ -105,12 +114,12 @@ final class Exchanges {
   Channel open(String nonce, TimeLimit limit, Consumer<String> nextNonce) {
     ChannelOffer offer = new ChannelOffer(RANDOM);
     String wallet = keys.wallet();
-    HttpRequest request = opening(offer, nonce);
+    Signed request = opening(offer, nonce);
     if (!wallet.equals(keys.wallet())) {
       // Signing has shown that the enclave's runtime restarted with other keys.
       request = opening(offer, nonce);
     }
-    String query = request.uri().getRawQuery();
+    String query = request.http().uri().getRawQuery();
     Answer answer = answer(request, ChannelOffer.ROUTE + "?" + query, limit);
     try {
       JsonNode response = signed(strictCheck, answer, nextNonce);
@@ -126,7 +135,7 @@ final class Exchanges {
     }
   }
 
-  private HttpRequest opening(ChannelOffer offer, String nonce) {
+  private Signed opening(ChannelOffer offer, String nonce) {
     String body =
         envelope(offer.json(), bound("POST", ChannelOffer.ROUTE).put("signer", keys.wallet()));
     String route = ChannelOffer.ROUTE + "?digest=" + AnswerCheck.sha256(body);
@@ -135,9 +144,15 @@ final class Exchanges {
   }
 
   private Proof channelProof(String nonce, String timestamp, String method, String route) {
-    String text =
-        String.join(":", "NovaKMS:ChannelAuth", nonce, node.wallet(), timestamp, method, route);
-    return new Proof(nonce, timestamp, keys.sign(text));
+    return proof("NovaKMS:ChannelAuth", nonce, timestamp, ":" + method + ":" + route);
+  }
+
+  /** A node without grants refuses a holder's proof, and so never serves the holder's own app. */
+  private Proof proof(String kind, String nonce, String timestamp, String rest) {
+    Optional<Grant> held = grant.map(HeldGrant::current);
+    String prefix = held.map(one -> "NovaKMS:GrantAuth:" + one.id() + ":").orElse("");
+    String text = prefix + String.join(":", kind, nonce, node.wallet(), timestamp) + rest;
+    return new Proof(nonce, timestamp, keys.sign(text), held);
   }
 
   private ObjectNode bound(String method, String route) {
@@ -149,7 +164,7 @@ final class Exchanges {
     return Json.write(keys.seal(node.teePubkey(), plaintext).json());
   }
 
-  private HttpRequest request(String method, String route, Optional<String> body, Proof proof) {
+  private Signed request(String method, String route, Optional<String> body, Proof proof) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(node.url() + route))
             .header("Accept", "application/json")
@@ -158,19 +173,23 @@ final class Exchanges {
             .header("x-app-timestamp", proof.timestamp())
             .header("x-app-wallet", keys.wallet());
     body.ifPresent(present -> request.header("Content-Type", "application/json"));
-    return request
-        .method(method, body.map(BodyPublishers::ofString).orElse(BodyPublishers.noBody()))
-        .build();
+    proof.grant().ifPresent(held -> request.header("x-app-grant", held.token()));
+    request.method(method, body.map(BodyPublishers::ofString).orElse(BodyPublishers.noBody()));
+    return new Signed(request.build(), proof);
   }
 
-  private Answer answer(HttpRequest request, String route, TimeLimit limit) {
-    String signature = request.headers().firstValue("x-app-signature").orElseThrow();
-    return new Answer(http.send(request, limit), request.method(), route, signature);
+  private Answer answer(Signed request, String route, TimeLimit limit) {
+    return new Answer(
+        http.send(request.http(), limit),
+        request.http().method(),
+        route,
+        request.proof().signature(),
+        request.proof().grant().map(Grant::id).orElse(""));
   }
 
   private JsonNode send(
       Request plain,
-      HttpRequest request,
+      Signed request,
       String route,
       TimeLimit limit,
       Function<Answer, JsonNode> verifier) {
@@ -190,7 +209,8 @@ final class Exchanges {
         }
       }
     }
-    long size = request.bodyPublisher().orElseThrow().contentLength() + answer.http().body().length;
+    long size =
+        request.http().bodyPublisher().orElseThrow().contentLength() + answer.http().body().length;
     if (size <= MAX_TIMED_BYTES && plain.isLocal(content)) {
       onLatency.accept(seconds);
     }

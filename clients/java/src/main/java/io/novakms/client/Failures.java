@@ -2,7 +2,11 @@ package io.novakms.client;
 
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.GenerationRetired;
+import io.novakms.client.NovaKmsException.GrantRefused;
 import io.novakms.client.NovaKmsException.KeyDisabled;
+import io.novakms.client.NovaKmsException.KeyErased;
+import io.novakms.client.NovaKmsException.KeyMissing;
+import io.novakms.client.NovaKmsException.NotGranted;
 import io.novakms.client.NovaKmsException.NotReplicated;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
@@ -113,17 +117,20 @@ final class Failures {
   /** Returns the exception for a refusal that any other node would repeat, or else empty. */
   static Optional<NovaKmsException> finalRefusal(String node, NodeException failure) {
     String message = node + " says " + failure.getMessage();
-    if (failure.isProven() && failure.code().equals("policy_denied")) {
-      return Optional.of(new PolicyDenied(message, failure));
-    }
-    if (failure.isProven() && failure.code().equals(Budgets.EXCEEDED)) {
-      return Optional.of(Budgets.exceeded(message, failure));
-    }
-    if (failure.isProven() && failure.code().equals("key_disabled")) {
-      return Optional.of(new KeyDisabled(message, failure));
-    }
-    if (failure.isProven() && failure.code().equals("generation_retired")) {
-      return Optional.of(new GenerationRetired(message, failure));
+    NovaKmsException named =
+        switch (failure.isProven() ? failure.code() : "") {
+          case "policy_denied" -> new PolicyDenied(message, failure);
+          case Budgets.EXCEEDED -> Budgets.exceeded(message, failure);
+          case "key_disabled" -> new KeyDisabled(message, failure);
+          case "generation_retired" -> new GenerationRetired(message, failure);
+          case "not_granted" -> new NotGranted(message, failure);
+          case "key_erased" -> new KeyErased(message);
+          case "key_missing" -> new KeyMissing(message);
+          case "upgrade_pending" -> new Refused(message, failure);
+          default -> null;
+        };
+    if (named != null) {
+      return Optional.of(named);
     }
     if (failure.code().equals(Generations.UNKNOWN)) {
       // Another node may already have seen the rotation.
@@ -169,6 +176,11 @@ final class Failures {
   boolean isCallerRefused() {
     return latest.size() >= nodes
         && latest.values().stream().allMatch(e -> CALLER_REFUSED.contains(e.status()));
+  }
+
+  private boolean isGrantRefused() {
+    return isCallerRefused()
+        && latest.values().stream().anyMatch(e -> e.code().matches("grant_(invalid|ended)"));
   }
 
   private static boolean isRefusal(NodeException failure) {
@@ -228,6 +240,9 @@ final class Failures {
     }
     if (cause != null && all.stream().allMatch(e -> e.code().equals(NodeException.NOT_CERTIFIED))) {
       return new Refused("no node belongs to the pinned cluster: " + message, cause);
+    }
+    if (isGrantRefused()) {
+      return new GrantRefused("the nodes refuse the grant: " + message, cause);
     }
     return all.stream().allMatch(Failures::isRefusal)
         ? new Refused("each node refuses this instance or request: " + message, cause)

@@ -21,6 +21,7 @@ final class FakeCluster implements Requests {
 
   private final FakeStore store = new FakeStore();
   private final FakeLocks locks = new FakeLocks();
+  private final FakeGrants grants = new FakeGrants();
   private final Queue<Injected> injected = new ArrayDeque<>();
   private FakeKeys keys;
   private Instant now = Instant.now();
@@ -76,6 +77,8 @@ final class FakeCluster implements Requests {
       case "POST /kms/derive" -> Optional.of(routes.derive(body, check));
       case "POST /kms/public-key" -> Optional.of(routes.publicKey(body));
       case "POST /kms/sign" -> Optional.of(routes.sign(body, check));
+      case "POST " + ISSUE -> Optional.of(grants.issue(body, keys, now));
+      case "POST " + MessageKeys.ROUTE -> Optional.of(messageKey(body, check));
       case "PUT /kms/data" -> store.put(body, millis);
       case "DELETE /kms/data" -> store.delete(body, millis);
       case "GET /kms/data" ->
@@ -84,7 +87,47 @@ final class FakeCluster implements Requests {
     };
   }
 
-  private static ObjectNode query(String route) {
+  /** Derives as an instance would, and finishes the key as a node does for a holder. */
+  private JsonNode messageKey(Fields request, PolicyCheck check) {
+    Optional<String> erasable = Responses.optional(request.json(), "erasable_key");
+    Optional<String> salt = Responses.optional(request.json(), "salt");
+    KeyInputs inputs =
+        new KeyInputs(2, Hex.decode(salt.orElseGet(() -> request.get("nonce").text())), erasable);
+    ObjectNode body = request.json().asObject().deepCopy().put("path", inputs.path());
+    if (salt.isEmpty()) {
+      body.put("generation", keys.generation());
+    }
+    locks.check(body);
+    Fields derivation = new Fields("", body.put("length", Ciphertexts.KEY_BYTES));
+    ObjectNode response = new FakeKeyRoutes(keys, derivation).derive(derivation, check).asObject();
+    byte[] key =
+        TeeKeys.concat(
+            Responses.key(response, Ciphertexts.KEY_BYTES),
+            erasable.map(this::seed).orElse(new byte[0]));
+    return response
+        .put("nonce", request.json().path("nonce").asString(""))
+        .put("salt", Hex.encode(inputs.salt()))
+        .put("key", Base64.getEncoder().encodeToString(Ciphertexts.messageKey(key, inputs)));
+  }
+
+  private byte[] seed(String name) {
+    String key = ErasableKeys.PREFIX + name;
+    Optional<JsonNode> stored =
+        store.get(new Fields("", Json.object().put("key", key)), now.toEpochMilli());
+    return ErasableKeys.seed(name, Responses.value(new Outcome(stored, false), key));
+  }
+
+  @Override
+  public synchronized String sign(String text) {
+    return Hex.prefixed(
+        keys.clusterKey().sign(Wallets.hash(text.getBytes(StandardCharsets.UTF_8))));
+  }
+
+  FakeGrants grants() {
+    return grants;
+  }
+
+  static ObjectNode query(String route) {
     ObjectNode parameters = Json.object();
     for (String parameter : route.substring(route.indexOf('?') + 1).split("&")) {
       String[] parts = parameter.split("=", 2);

@@ -115,6 +115,17 @@ public final class FakeKms extends ClusterKms {
     return this;
   }
 
+  /** Returns the client of a holder of {@code grant}, which this fake must have issued. */
+  public NovaKms holding(Grant grant) {
+    return new ClusterKms(new FakeHolder(cluster, grant), DEADLINE);
+  }
+
+  /** Ends all grants of this name so far, as {@code nova-kms grant revoke} does. */
+  public FakeKms revokeGrant(String name) {
+    cluster.grants().revoke(name);
+    return this;
+  }
+
   /**
    * Returns the fake's time, which ends lifetimes and is the chain's time for policies. It starts
    * at the system's time and then moves only by {@link #advance}.

@@ -58,7 +58,7 @@ final class Generations {
   }
 
   /** A node without the field can serve only a secret that was never rotated. */
-  private static int read(JsonNode response, String name) {
+  static int read(JsonNode response, String name) {
     JsonNode number = response.path(name);
     if (number.isMissingNode()) {
       return 0;

@@ -4,9 +4,11 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.interfaces.ECPrivateKey;
+import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Map;
@@ -42,6 +44,19 @@ final class GivenKeys implements InstanceKeys {
     wallet = Wallets.address(walletKey);
     teeKey = privateKey(Hex.decode(teePrivateKeyPkcs8));
     teePubkey = TeeKeys.of((ECPrivateKey) teeKey);
+  }
+
+  static GivenKeys generate() {
+    byte[] wallet = new byte[KEY_BYTES];
+    new SecureRandom().nextBytes(wallet);
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp384r1"));
+      byte[] pkcs8 = generator.generateKeyPair().getPrivate().getEncoded();
+      return new GivenKeys(Hex.encode(wallet), Hex.encode(pkcs8));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java has no P-384", e);
+    }
   }
 
   private static PrivateKey privateKey(byte[] pkcs8) {

@@ -32,6 +32,11 @@ public interface InstanceKeys {
     return new GivenKeys(walletPrivateKey, teePrivateKeyPkcs8);
   }
 
+  /** Returns new keys that exist only in this process, for the holder of a {@link Grant}. */
+  static InstanceKeys generate() {
+    return GivenKeys.generate();
+  }
+
   /** The address of the wallet: {@code 0x} and 40 lower-case hex digits. */
   String wallet();
 

@@ -39,6 +39,11 @@ final class LatestKeys {
     return note(List.of(cluster.ask(probe.newRequest(OptionalInt.of(highestSeen.get())), end)));
   }
 
+  /** Returns the latest generation that a response has named. */
+  int known() {
+    return highestSeen.get();
+  }
+
   /** Returns the latest generation, or without a request a known one above all of {@code used}. */
   int above(IntStream used, Deadline end) {
     int known = highestSeen.get();

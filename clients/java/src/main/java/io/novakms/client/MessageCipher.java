@@ -48,6 +48,13 @@ final class MessageCipher {
 
   private List<Supplier<byte[]>> encrypt(List<Row> rows, OptionalInt chosen, Deadline end) {
     List<KeyInputs> inputs = rows.stream().map(row -> KeyInputs.of(row, erasableKey(row))).toList();
+    if (batches.isHolder()) {
+      Page page = new Page();
+      for (int i = 0; i < rows.size(); i++) {
+        page.add(MessageKeys.encryption(rows.get(i), inputs.get(i), chosen, policy, latest));
+      }
+      return page.fetch(end).outputs;
+    }
     IntFunction<Page> fetch =
         generation -> {
           Page page = new Page();
@@ -147,7 +154,7 @@ final class MessageCipher {
     return row.erasableKey().or(() -> defaultErasableKey);
   }
 
-  private static byte[] decryptionKey(Supplier<byte[]> key, int generation) {
+  private static byte[] inGeneration(Supplier<byte[]> key, int generation) {
     try {
       return key.get();
     } catch (Refused e) {
@@ -167,7 +174,13 @@ final class MessageCipher {
     private final Map<String, Operation<Optional<Value>>> reads = new LinkedHashMap<>();
     private final Map<KeyName, Operation<Outcome>> derivations = new LinkedHashMap<>();
     private final List<Supplier<byte[]>> outputs = new ArrayList<>();
+    private final List<Operation<byte[]>> ofHolder = new ArrayList<>();
     private Results results;
+
+    void add(Operation<byte[]> message) {
+      ofHolder.add(message);
+      outputs.add(() -> results.get(message));
+    }
 
     void addPlaintext(Row row, KeyInputs inputs, int generation) {
       Supplier<byte[]> key = request(inputs, generation);
@@ -178,16 +191,23 @@ final class MessageCipher {
 
     void addCiphertext(Row row, KeyInputs inputs) {
       int generation = Ciphertexts.generation(row.data());
+      if (batches.isHolder()) {
+        Operation<byte[]> message = MessageKeys.decryption(row, inputs, policy);
+        ofHolder.add(message);
+        outputs.add(() -> inGeneration(() -> results.get(message), generation));
+        return;
+      }
       Supplier<byte[]> key = request(inputs, generation);
       outputs.add(
           () ->
               Ciphertexts.decrypt(
-                  decryptionKey(key, generation), inputs, row.data(), row.associatedData()));
+                  inGeneration(key, generation), inputs, row.data(), row.associatedData()));
     }
 
     Page fetch(Deadline end) {
       List<Operation<?>> operations = new ArrayList<>(reads.values());
       operations.addAll(derivations.values());
+      operations.addAll(ofHolder);
       results = batches.run(operations, OptionalInt.empty(), Consistency.DEFAULT, end);
       reads.forEach((name, read) -> stored.put(name, results.get(read)));
       return this;

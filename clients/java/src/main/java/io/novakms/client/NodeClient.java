@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
@@ -45,13 +46,14 @@ public final class NodeClient {
   private final Session session;
   private final PostQuantum mode;
   private final Optional<ClusterKeyPin> pin;
+  private final Optional<HeldGrant> grant;
 
   /** Until when the node's last response is taken to show that it serves this instance. */
   private volatile Deadline admittedUntil = Deadline.in(Duration.ZERO);
 
   /**
    * A client with {@code keys} of {@code node}. If {@code NOVA_KMS_CLIENT_CLUSTER_KEY} is set, the
-   * node must have a certificate from that key.
+   * node must have a certificate from that key. {@code NOVA_KMS_CLIENT_GRANT_FILE} applies too.
    */
   public NodeClient(Node node, InstanceKeys keys, HttpClient http, Clock clock) {
     this(
@@ -60,6 +62,7 @@ public final class NodeClient {
         new Http(http),
         clock,
         ClientSettings.ofProcess().pin(),
+        ClientSettings.ofProcess().grant(),
         ClientSettings.ofProcess().postQuantum(Optional.empty()),
         seconds -> {});
   }
@@ -70,15 +73,22 @@ public final class NodeClient {
       Http http,
       Clock clock,
       Optional<String> clusterKey,
+      Optional<HeldGrant> grant,
       PostQuantum mode,
       DoubleConsumer onLatency) {
     this.mode = mode;
-    this.pin = clusterKey.map(address -> new ClusterKeyPin(node, address, http));
+    this.grant = grant;
+    this.pin =
+        clusterKey
+            .filter(address -> !address.equals(Nodes.PIN_OF_GRANT))
+            .<Supplier<String>>map(address -> () -> address)
+            .or(() -> grant.map(held -> () -> held.current().clusterKey()))
+            .map(address -> new ClusterKeyPin(node, address, http));
     this.node = node;
     this.keys = keys;
     this.http = http;
     this.clock = clock;
-    this.exchanges = new Exchanges(node, keys, http, clock, onLatency);
+    this.exchanges = new Exchanges(node, keys, grant, http, clock, onLatency);
     this.session = new Session(node, exchanges, mode, Session.FALLBACK);
   }
 
@@ -105,7 +115,9 @@ public final class NodeClient {
           "a channel carries only a GET of /kms/data, or a request under /kms/ that has a body and"
               + " no query; for other requests, set NOVA_KMS_CLIENT_POST_QUANTUM=prefer");
     }
-    return call(request, Deadline.in(limit), () -> {});
+    Deadline end = Deadline.in(limit);
+    grant.ifPresent(held -> held.renewIfDue(end));
+    return call(request, end, () -> {});
   }
 
   /**
@@ -295,7 +307,7 @@ public final class NodeClient {
   /** Returns what the node at {@code url} says about itself. Nothing proves it. */
   static JsonNode status(Http http, URI url, TimeLimit limit) {
     HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/status")).build();
-    Answer answer = new Answer(http.send(request, limit), "GET", "/status", "");
+    Answer answer = new Answer(http.send(request, limit), "/status");
     if (answer.status() != 200) {
       throw answer.refusal(false);
     }

@@ -2,12 +2,17 @@ package io.novakms.client;
 
 import java.math.BigInteger;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Which nodes there are: listed, or found in the registry. */
 public abstract class Nodes {
   static final String NO_PIN = "none";
+
+  /** Stands for the pin in the client's current grant. */
+  static final String PIN_OF_GRANT = "grant";
 
   Nodes() {}
 
@@ -42,7 +47,7 @@ public abstract class Nodes {
    * to, and a majority of all nodes has to say that there is no value.
    */
   public Nodes withOlderOnes() {
-    return new AdjustedNodes(this, true, clusterKey(), fallback(), postQuantum());
+    return new AdjustedNodes(this, true, clusterKey(), fallback(), postQuantum(), grant());
   }
 
   /**
@@ -60,7 +65,7 @@ public abstract class Nodes {
   }
 
   Nodes withClusterKey(Optional<String> clusterKey) {
-    return new AdjustedNodes(this, false, clusterKey, fallback(), postQuantum());
+    return new AdjustedNodes(this, false, clusterKey, fallback(), postQuantum(), grant());
   }
 
   /**
@@ -73,7 +78,7 @@ public abstract class Nodes {
    */
   public Nodes withFallback(List<URI> urls) {
     List<URI> checked = urls.stream().map(Node::checked).distinct().toList();
-    return new AdjustedNodes(this, false, clusterKey(), checked, postQuantum());
+    return new AdjustedNodes(this, false, clusterKey(), checked, postQuantum(), grant());
   }
 
   /**
@@ -81,7 +86,30 @@ public abstract class Nodes {
    * {@code NOVA_KMS_CLIENT_POST_QUANTUM}, whose default is {@link PostQuantum#REQUIRE}.
    */
   public Nodes withPostQuantum(PostQuantum mode) {
-    return new AdjustedNodes(this, false, clusterKey(), fallback(), Optional.of(mode));
+    return new AdjustedNodes(this, false, clusterKey(), fallback(), Optional.of(mode), grant());
+  }
+
+  /**
+   * Returns the same nodes, which a client calls as the holder of a grant, and so for the grant's
+   * app. This takes precedence over {@code NOVA_KMS_CLIENT_GRANT_FILE}. Unless another pin is set,
+   * the grant's applies.
+   *
+   * @param grants runs within the first call, and within a later one once half of the grant's time
+   *     has passed or all nodes refuse it. It must limit its own waits. If it throws, the client
+   *     keeps its grant
+   */
+  public Nodes withGrant(Supplier<Grant> grants) {
+    return holding(new HeldGrant(grants, false, InstantSource.system()));
+  }
+
+  Nodes holding(HeldGrant held) {
+    return new AdjustedNodes(
+        this, false, clusterKey(), fallback(), postQuantum(), Optional.of(held));
+  }
+
+  /** Returns the grant, if the client is a holder. */
+  Optional<HeldGrant> grant() {
+    return Optional.empty();
   }
 
   /** Returns the app's choice, if it has made one. */

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A cluster of Nova KMS, as one instance of an app sees it.
@@ -73,6 +74,11 @@ public interface NovaKms extends AutoCloseable {
    */
   static NovaKms configured() {
     return ClientSettings.ofProcess().connect();
+  }
+
+  /** As {@link #configured()}, for a holder whose grants come as for {@link Nodes#withGrant}. */
+  static NovaKms configured(Supplier<Grant> grants) {
+    return ClientSettings.ofProcess().connect(Optional.of(grants));
   }
 
   /**
@@ -530,6 +536,19 @@ public interface NovaKms extends AutoCloseable {
    */
   default Written setAdmins(Collection<String> wallets) {
     return put(Secrets.ADMINS_KEY, Secrets.admins(wallets));
+  }
+
+  /**
+   * Issues a grant, with which {@code holder} acts for this app. It ends early if this instance is
+   * no longer accepted, or by {@code nova-kms grant revoke}.
+   *
+   * @param name has the form of a secret's name
+   * @param rights such as {@code secret:db.*}, {@code read:orders/*} or {@code decrypt}
+   * @param valid from a second to 366 days
+   * @throws NovaKmsException.Refused if a right is invalid, or this client is itself a holder
+   */
+  default Grant issueGrant(String name, Grant.Holder holder, List<String> rights, Duration valid) {
+    throw unsupported("grants");
   }
 
   /**

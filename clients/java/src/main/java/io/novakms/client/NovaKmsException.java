@@ -112,6 +112,24 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     }
   }
 
+  /** The client's {@link Grant} does not allow this. The message names the missing right. */
+  public static final class NotGranted extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    NotGranted(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /** The client's {@link Grant} has ended, or is damaged, or is for another holder or cluster. */
+  public static final class GrantRefused extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    GrantRefused(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
   /** The key's generation is below the minimum that {@code nova-kms key min-generation} has set. */
   public static final class GenerationRetired extends Refused {
     private static final long serialVersionUID = 1L;

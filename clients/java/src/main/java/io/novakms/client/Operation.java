@@ -89,6 +89,19 @@ public final class Operation<T> {
                 : kms.derive(path, context, length));
   }
 
+  /** Fetches a message's key. The body names its generation. Only {@link Batches} runs it. */
+  static Operation<byte[]> messageKey(
+      ObjectNode body, Optional<Policy> policy, Function<Outcome, byte[]> reader) {
+    return new Operation<>(
+        MessageKeys.OPERATION,
+        body,
+        () -> post(MessageKeys.ROUTE, body, policy),
+        reader,
+        kms -> {
+          throw new IllegalStateException("no public call returns a message's key");
+        });
+  }
+
   /** Reads a value as {@link NovaKms#get} does. */
   public static Operation<Optional<Value>> get(String key) {
     return read(key, Consistency.DEFAULT);
@@ -231,7 +244,7 @@ public final class Operation<T> {
 
   /** Returns the single request. Each call of this method describes a new write. */
   Request newRequest(OptionalInt ofClient) {
-    return storedKey().isPresent()
+    return storedKey().isPresent() || name.equals(MessageKeys.OPERATION)
         ? request.get()
         : Generations.select(request.get(), generation.isPresent() ? generation : ofClient);
   }

@@ -250,7 +250,7 @@ final class Registry {
             .build();
     String provider = "the provider at " + rpc.getHost();
     HttpResponse<byte[]> response = sendWithinLimits(post, provider, deadline);
-    ObjectNode answer = new Answer(response, "POST", "", "").error();
+    ObjectNode answer = new Answer(response, "").error();
     if (!answer.path("result").isString()) {
       String error = answer.has("error") ? " and " + redacted(Json.write(answer.get("error"))) : "";
       throw new IllegalArgumentException(
@@ -271,7 +271,7 @@ final class Registry {
         // A pause can leave the last attempt too little time, which says less than the limit.
         throw retries > 0 && e.isLate() ? NodeException.noAnswer(limited, e) : e;
       }
-      Answer answer = new Answer(response, "POST", "", "");
+      Answer answer = new Answer(response, "");
       ProviderLimit limit = ProviderLimit.in(answer.status(), answer.error());
       if (limit == ProviderLimit.NONE) {
         return response;

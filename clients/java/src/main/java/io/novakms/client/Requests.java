@@ -16,6 +16,7 @@ interface Requests {
   String DATA = "/kms/data";
   String SIGN = "/kms/sign";
   String BATCH = "/kms/batch";
+  String ISSUE = "/kms/grants/issue";
   String GET = DATA + "?key=";
   String CONSISTENT = "&consistent=true";
 
@@ -150,6 +151,16 @@ interface Requests {
    * @throws NovaKmsException if it is refused, or has no outcome by {@code deadline}
    */
   Outcome ask(Request request, Deadline deadline);
+
+  /** Returns whether the requests are made under a grant. */
+  default boolean isHolder() {
+    return false;
+  }
+
+  /** Signs {@code text} with the caller's wallet (EIP-191). */
+  default String sign(String text) {
+    throw new IllegalStateException("these requests have no wallet");
+  }
 
   /** Releases the threads and connections, as {@link Lifetime#close} decides. */
   default void close(boolean isView) {}

@@ -10,7 +10,11 @@ final class Responses {
   private Responses() {}
 
   static byte[] derived(Outcome outcome, String path, int length) {
-    byte[] key = base64(echoing(found(outcome), "path", path), "key");
+    return key(echoing(found(outcome), "path", path), length);
+  }
+
+  static byte[] key(JsonNode response, int length) {
+    byte[] key = base64(response, "key");
     if (key.length != length) {
       throw malformed("key", null);
     }

@@ -20,9 +20,9 @@ import tools.jackson.databind.node.ArrayNode;
 /** An app's secrets and admins, which are ordinary values under reserved keys. */
 final class Secrets {
   static final String ADMINS_KEY = "nova-kms/admins";
+  static final String PREFIX = "nova-kms/secrets/";
 
   private static final String RESERVED = "nova-kms/";
-  private static final String PREFIX = RESERVED + "secrets/";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}");
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);

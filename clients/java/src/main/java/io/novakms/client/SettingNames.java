@@ -26,6 +26,7 @@ final class SettingNames {
               "deadline",
               "fallback-nodes",
               "generation",
+              "grant-file",
               "kms-app-id",
               "older-nodes",
               "post-quantum",

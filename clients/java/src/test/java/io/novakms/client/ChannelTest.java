@@ -495,18 +495,33 @@ class ChannelTest {
 
   private NodeClient nodeClient(PostQuantum mode) {
     return new NodeClient(
-        node.node(), KEYS, HTTP, Clock.systemUTC(), Optional.empty(), mode, time -> {});
+        node.node(),
+        KEYS,
+        HTTP,
+        Clock.systemUTC(),
+        Optional.empty(),
+        Optional.empty(),
+        mode,
+        time -> {});
   }
 
   private NodeClient listedAsOlder() {
     Node older = new Node(node.node().url(), node.keys.wallet(), node.keys.teePubkey(), false);
     return new NodeClient(
-        older, KEYS, HTTP, Clock.systemUTC(), Optional.empty(), PostQuantum.PREFER, time -> {});
+        older,
+        KEYS,
+        HTTP,
+        Clock.systemUTC(),
+        Optional.empty(),
+        Optional.empty(),
+        PostQuantum.PREFER,
+        time -> {});
   }
 
   /** Returns a session that has fallen back to envelopes, for a node that now offers channels. */
   private Session sessionWhoseRecheckIsDue() {
-    Exchanges exchanges = new Exchanges(node.node(), KEYS, HTTP, Clock.systemUTC(), time -> {});
+    Exchanges exchanges =
+        new Exchanges(node.node(), KEYS, Optional.empty(), HTTP, Clock.systemUTC(), time -> {});
     Session session = new Session(node.node(), exchanges, PostQuantum.PREFER, Duration.ZERO);
     node.channels.areOffered = false;
     session.giveBack(session.next(Deadline.in(PLENTY)));
