@@ -103,7 +103,7 @@ record CallerChannel(
       Instant now,
       byte[] body,
       ResponseOpener opener) {
-    String signature = keys.sign(route.proofText(nonce, node.wallet(), seconds(now)));
+    String signature = keys.prove(route.proofText(nonce, node.wallet(), seconds(now)));
     return new SignedRequest(
         route.method(), route.route(), nonce, seconds(now), signature, Optional.of(body), opener);
   }

@@ -6,6 +6,7 @@ import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.EnvelopeCipher;
 import io.novakms.crypto.MlKem1024;
+import io.novakms.grant.GrantToken;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.EncryptedPayload;
@@ -13,8 +14,11 @@ import io.novakms.tee.Envelope;
 import io.novakms.tee.TeeKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Optional;
 
-/** A caller's wallet and envelope key. Safe for use by many threads. */
+/**
+ * A caller's wallet and envelope key, and any grant that it holds. Safe for use by many threads.
+ */
 public final class CallerKeys {
   private static final int NONCE_BYTES = 12;
 
@@ -24,9 +28,17 @@ public final class CallerKeys {
   private final EnvelopeCipher cipher;
   private final ChannelCipher channelCipher;
   private final SecureRandom random;
+  private final CryptoProviders crypto;
+  private final Optional<GrantToken> grant;
 
   /** Uses {@code keys} with the given cryptography. */
   public CallerKeys(TeeKeys keys, CryptoProviders crypto) {
+    this(keys, crypto, Optional.empty());
+  }
+
+  private CallerKeys(TeeKeys keys, CryptoProviders crypto, Optional<GrantToken> grant) {
+    this.crypto = crypto;
+    this.grant = grant;
     this.keys = keys;
     this.wallet = keys.walletKey().wallet();
     this.signatures = new Eip191(crypto);
@@ -43,6 +55,26 @@ public final class CallerKeys {
   /** Returns the public half of the envelope key. */
   public TeePublicKey publicKey() {
     return keys.envelopeKeys().publicKey();
+  }
+
+  /** Returns the same keys as the holder of {@code token}. */
+  public CallerKeys holding(GrantToken token) {
+    return new CallerKeys(keys, crypto, Optional.of(token));
+  }
+
+  /** Returns the grant under which these keys call. */
+  public Optional<GrantToken> grant() {
+    return grant;
+  }
+
+  /** Completes the token that a node has prepared for this issuer. */
+  public String signedGrant(String unsigned) {
+    return unsigned + "." + sign(GrantToken.issuerText(unsigned));
+  }
+
+  /** Signs a request's proof, which for a holder also covers its grant. */
+  String prove(String text) {
+    return sign(grant.map(token -> token.proofText(text)).orElse(text));
   }
 
   String sign(String message) {

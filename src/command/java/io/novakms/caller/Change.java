@@ -20,7 +20,13 @@ public record Change(String method, String route, ObjectNode body, Read probe) {
   private static final String SECRETS = "secrets";
 
   /** A request that changes nothing. */
-  public record Read(String method, String route, Optional<ObjectNode> body) {}
+  public record Read(String method, String route, Optional<ObjectNode> body) {
+    /** Returns the request that no lock or grant refuses, and that nodes never count. */
+    static Read version() {
+      ObjectNode path = JsonNodeFactory.instance.objectNode().put("path", "nova-kms/version");
+      return new Read("POST", "/kms/derive", Optional.of(path));
+    }
+  }
 
   /** Describes a change by an app's instance. */
   public static Change ofApp(String method, String route, ObjectNode body) {

@@ -134,6 +134,17 @@ public final class ClusterCaller {
     }
   }
 
+  /** Returns the caller's keys. */
+  public CallerKeys keys() {
+    return nodes.getFirst().keys();
+  }
+
+  /** Returns a response with the caller's {@code app_id} and the {@code latest_generation}. */
+  public JsonNode probe() {
+    Change.Read read = Change.Read.version();
+    return call(read.method(), read.route(), read.body());
+  }
+
   /** Returns whether this is the single node of {@code nova-kms dev}, by its own unsigned word. */
   public boolean isDevelopment() {
     return nodes.size() == 1 && nodes.get(0).isDevelopment();

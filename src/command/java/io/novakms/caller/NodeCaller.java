@@ -7,6 +7,7 @@ import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.WalletKey;
+import io.novakms.grant.GrantToken;
 import io.novakms.model.Hex;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;
@@ -102,6 +103,10 @@ public final class NodeCaller {
     return node;
   }
 
+  CallerKeys keys() {
+    return keys;
+  }
+
   /** Returns whether the node's page says that it is for development; false if it has no page. */
   boolean isDevelopment() {
     try {
@@ -157,9 +162,11 @@ public final class NodeCaller {
    *     CallException#mayHaveActed} tells whether the change may have happened
    */
   public JsonNode change(Change change, Duration limit) {
+    // A grant may allow a change and no read, but every grant allows this probe.
+    Change.Read read = keys.grant().isPresent() ? Change.Read.version() : change.probe();
     String nonce;
     try {
-      nonce = recentNonce().or(() -> probe(change.probe())).orElseGet(() -> nonce(PROBE_TIMEOUT));
+      nonce = recentNonce().or(() -> probe(read)).orElseGet(() -> nonce(PROBE_TIMEOUT));
     } catch (CallException e) {
       throw e.beforeSending();
     }
@@ -219,7 +226,8 @@ public final class NodeCaller {
     Optional<CallerChannel> channel;
     String unused = nonce;
     try {
-      Optional<String> opening = channels.openingFor(route);
+      Optional<String> opening =
+          channels.openingFor(route).map(path -> kind == CallerKind.APP ? "/kms/channel" : path);
       channel = opening.flatMap(path -> channels.usable());
       if (opening.isPresent() && channel.isEmpty()) {
         channel = open(opening.get(), nonce, deadline);
@@ -297,7 +305,7 @@ public final class NodeCaller {
       String path = route.substring(0, route.indexOf('?'));
       signature = keys.sign(message + ProofOfPossession.coveredRequest(path, sealed.get()));
     } else {
-      signature = keys.sign(message);
+      signature = keys.prove(message);
       bound.put("request", Binding.of(method, route, signature).request());
       sealed = body.map(plain -> seal(plain, bound));
     }
@@ -316,6 +324,7 @@ public final class NodeCaller {
     if (kind == CallerKind.APP) {
       headers.put(kind.walletHeader(), keys.wallet().address());
     }
+    keys.grant().ifPresent(token -> headers.put(GrantToken.HEADER, token.text()));
     headers.put("Accept", "application/json");
     request.body().ifPresent(present -> headers.put("Content-Type", "application/json"));
     headers.put(kind.signatureHeader(), request.signature());

@@ -6,6 +6,7 @@ import io.novakms.auth.NotAdminException;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.JsonMappers;
+import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerHttp;
 import java.util.Optional;
@@ -123,6 +124,9 @@ record ResponseCheck(
           e);
     }
     JsonNode bound = content.path(Binding.FIELD);
+    if (!bound.path("grant").asString("").equals(keys.grant().map(GrantToken::id).orElse(""))) {
+      throw CallException.untrusted(status, "the response does not name the caller's grant", null);
+    }
     boolean fits =
         node.binds() || !bound.isMissingNode()
             ? binding.isOfAnswerToPeer(bound, status)

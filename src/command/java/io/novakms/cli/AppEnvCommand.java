@@ -59,6 +59,7 @@ final class AppEnvCommand extends Subcommand {
       files.read(CryptoProviders.quickToLoad());
       variables.put(CLIENT + "WALLET_KEY_FILE", absolute(files.wallet()));
       variables.put(CLIENT + "TEE_KEY_FILE", absolute(files.tee()));
+      files.grant().ifPresent(file -> variables.put(CLIENT + "GRANT_FILE", absolute(file)));
     }
     output().result(variables, () -> print(variables));
     return ExitCode.OK;

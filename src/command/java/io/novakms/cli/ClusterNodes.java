@@ -128,6 +128,11 @@ public final class ClusterNodes implements AutoCloseable {
     channels = ChannelUse.REQUIRE;
   }
 
+  /** Returns whether the callers use only nodes that a cluster key has certified. */
+  public boolean isPinned() {
+    return clusterKey.isPresent();
+  }
+
   /** Returns the HTTP client for nodes. */
   public Transport transport() {
     return transport;
@@ -147,15 +152,14 @@ public final class ClusterNodes implements AutoCloseable {
    * Returns a caller that uses an app instance's keys and fails over between the members. Nodes
    * serve apps in their grace period, so it uses the last known ones while the chain is away.
    */
-  public ClusterCaller asApp(CallerKeys keys) {
+  public ClusterCaller asApp(CallerKeys keys, UnaryOperator<List<NodeAddress>> select) {
     List<NodeAddress> nodes;
     try {
       nodes = addresses();
     } catch (ChainException e) {
       nodes = lastKnown(e, MAX_UNREAD).nodes();
     }
-    return callers(
-        nodes, UnaryOperator.identity(), node -> NodeCaller.asApp(node, keys, transport));
+    return callers(nodes, select, node -> NodeCaller.asApp(node, keys, transport));
   }
 
   private ClusterCaller callers(

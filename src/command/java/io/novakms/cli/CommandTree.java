@@ -4,6 +4,7 @@ import io.novakms.cli.app.AgeCommand;
 import io.novakms.cli.app.DecryptCommand;
 import io.novakms.cli.app.DeriveCommand;
 import io.novakms.cli.app.EncryptCommand;
+import io.novakms.cli.app.GrantCommand;
 import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.RunCommand;
 import io.novakms.cli.app.SignCommand;
@@ -45,6 +46,7 @@ final class CommandTree {
           PolicyCommand.class,
           KeyCommand.class,
           SecretCommand.class,
+          GrantCommand.class,
           RunCommand.class,
           NodeCommand.class,
           ClusterCommand.class,

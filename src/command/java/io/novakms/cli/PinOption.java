@@ -38,6 +38,11 @@ public final class PinOption {
         : pinned;
   }
 
+  /** Returns the pin of a holder: the configured one, or else its grant's. */
+  public Optional<Wallet> ofHolder(ClusterOptions cluster, GrantFile grant) {
+    return ofChecked(cluster).or(() -> Optional.of(grant.clusterKey()));
+  }
+
   /**
    * Returns the key that the option or the settings of {@code cluster} pin.
    *
@@ -61,6 +66,11 @@ public final class PinOption {
         .unknownNames()
         .forEach(problem -> output.progress("Warning: " + problem + "."));
     return pinned;
+  }
+
+  /** Returns the pin with which {@code manager} calls. */
+  public Optional<Wallet> of(ClusterOptions cluster, ManagingCommand.Manager manager) {
+    return manager.grant().map(grant -> ofHolder(cluster, grant)).orElseGet(() -> of(cluster));
   }
 
   /** Names the pinned key in a result. A pin from a file is only as trustworthy as that file. */

@@ -21,6 +21,7 @@ final class Products {
           "nova-kms decrypt",
           "nova-kms derive",
           "nova-kms encrypt",
+          "nova-kms grant issue",
           "nova-kms key show",
           "nova-kms kv get",
           "nova-kms policy new",

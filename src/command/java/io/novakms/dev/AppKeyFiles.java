@@ -9,7 +9,10 @@ import io.novakms.model.Hex;
 import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -27,6 +30,12 @@ public record AppKeyFiles(Path directory) {
   /** Returns the file with the P-384 key, as PKCS#8. */
   public Path tee() {
     return directory.resolve("tee.key");
+  }
+
+  /** Returns the file with the grant that these keys hold, unless there certainly is none. */
+  public Optional<Path> grant() {
+    return Optional.of(directory.resolve("grant.json"))
+        .filter(file -> !Files.notExists(file, LinkOption.NOFOLLOW_LINKS));
   }
 
   /**

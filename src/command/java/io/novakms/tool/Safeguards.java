@@ -38,6 +38,7 @@ public final class Safeguards {
               "DEADLINE",
               "FALLBACK_NODES",
               "GENERATION",
+              "GRANT_FILE",
               "KMS_APP_ID",
               "OLDER_NODES",
               "POST_QUANTUM",

@@ -64,10 +64,16 @@ public final class ClientCiphertexts {
       CiphertextHeader header,
       byte[] plaintext,
       byte[] associatedData) {
+    return seal(keyAndNonce(key, erasableKey, header), header, plaintext, associatedData);
+  }
+
+  /** As {@link #encrypt}, with a result of {@link #keyAndNonce}, which it wipes. */
+  public byte[] seal(
+      byte[] material, CiphertextHeader header, byte[] plaintext, byte[] associatedData) {
     byte[] start = header.encode();
     byte[] output = Arrays.copyOf(start, start.length + plaintext.length + Aes256Gcm.TAG_BYTES);
     try {
-      cipher(Cipher.ENCRYPT_MODE, key, erasableKey, header, associatedData)
+      cipher(Cipher.ENCRYPT_MODE, material, header, associatedData)
           .doFinal(plaintext, 0, plaintext.length, output, start.length);
       return output;
     } catch (GeneralSecurityException e) {
@@ -78,14 +84,19 @@ public final class ClientCiphertexts {
   /** Returns the plaintext; empty unless the ciphertext was made with these keys and this data. */
   public Optional<byte[]> decrypt(
       byte[] key, String erasableKey, byte[] ciphertext, byte[] associatedData) {
-    Optional<CiphertextHeader> header = CiphertextHeader.of(ciphertext);
-    if (header.isEmpty()) {
-      return Optional.empty();
-    }
-    int start = CiphertextHeader.length(header.get().format());
+    return CiphertextHeader.of(ciphertext)
+        .flatMap(
+            header ->
+                open(keyAndNonce(key, erasableKey, header), header, ciphertext, associatedData));
+  }
+
+  /** As {@link #decrypt}, with a result of {@link #keyAndNonce}, which it wipes. */
+  public Optional<byte[]> open(
+      byte[] material, CiphertextHeader header, byte[] ciphertext, byte[] associatedData) {
+    int start = CiphertextHeader.length(header.format());
     try {
       return Optional.of(
-          cipher(Cipher.DECRYPT_MODE, key, erasableKey, header.get(), associatedData)
+          cipher(Cipher.DECRYPT_MODE, material, header, associatedData)
               .doFinal(ciphertext, start, ciphertext.length - start));
     } catch (AEADBadTagException e) {
       return Optional.empty();
@@ -94,10 +105,8 @@ public final class ClientCiphertexts {
     }
   }
 
-  private Cipher cipher(
-      int mode, byte[] key, String erasableKey, CiphertextHeader header, byte[] associatedData)
+  private Cipher cipher(int mode, byte[] material, CiphertextHeader header, byte[] associatedData)
       throws GeneralSecurityException {
-    byte[] material = keyAndNonce(key, erasableKey, header);
     try {
       Cipher cipher = providers.aesGcm();
       cipher.init(

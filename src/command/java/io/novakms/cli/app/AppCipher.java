@@ -31,9 +31,13 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
     byte[] random = new byte[CiphertextHeader.SALT_BYTES];
     new SecureRandom().nextBytes(random);
     byte[] place = associatedData.getBytes(UTF_8);
-    CiphertextHeader header =
-        new CiphertextHeader(
-            latestGeneration(), erasable.isPresent(), ciphertexts.salt(random, plaintext, place));
+    byte[] salt = ciphertexts.salt(random, plaintext, place);
+    if (nodes.keys().grant().isPresent()) {
+      return new HolderCipher(nodes, policy, erasable).encrypt(plaintext, place, salt);
+    }
+    // A native node has only generation 0.
+    int latest = nodes.probe().path("latest_generation").asInt(0);
+    CiphertextHeader header = new CiphertextHeader(latest, erasable.isPresent(), salt);
     byte[] key = key(derive(header), erasable);
     try {
       return ciphertexts.encrypt(key, name(erasable), header, plaintext, place);
@@ -54,6 +58,9 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
       String associatedData,
       Optional<ErasableKey> erasable,
       Optional<JsonNode> fetched) {
+    if (nodes.keys().grant().isPresent()) {
+      return new HolderCipher(nodes, policy, erasable).decrypt(ciphertext, associatedData);
+    }
     CiphertextHeader header = CiphertextHeader.of(ciphertext).orElseThrow();
     byte[] key =
         key(
@@ -65,12 +72,6 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
     } finally {
       Arrays.fill(key, (byte) 0);
     }
-  }
-
-  /** Asks with a path that nodes never lock or count. A native node has only generation 0. */
-  private int latestGeneration() {
-    ObjectNode probe = Output.object().put("path", "nova-kms/version");
-    return nodes.call("POST", "/kms/derive", Optional.of(probe)).path("latest_generation").asInt(0);
   }
 
   /** Returns the fields of the request for a message's key. */

@@ -3,39 +3,32 @@ package io.novakms.cli.app;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.caller.RuntimeAttestation;
+import io.novakms.cli.AppKeysOption;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.dev.AppKeyFiles;
 import io.novakms.model.Wallet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A subcommand that calls the cluster with the keys of an app's instance. */
+/** A subcommand that calls the cluster with the keys of an app's instance, or of a holder. */
 abstract class AppCommand extends Subcommand {
   /** More than a node accepts by default, so that the node's own limit decides. */
   static final int MAX_INPUT_BYTES = 16 << 20;
 
   @Mixin private ClusterOptions cluster;
   @Mixin private PinOption pin;
-
-  @Option(
-      names = "--app-keys",
-      paramLabel = "DIR",
-      description =
-          "The directory with the instance's wallet.key and tee.key, from init-app or dev."
-              + " Default: NOVA_KMS_APP_KEYS.")
-  private Path keys;
+  @Mixin private AppKeysOption keys;
 
   @Option(
       names = "--capsule",
@@ -66,23 +59,19 @@ abstract class AppCommand extends Subcommand {
 
   /** Finds the nodes, does the work once, and closes the connections. */
   final void callCluster() {
-    Path directory =
-        keyDirectory()
-            .orElseThrow(
-                () ->
-                    new ToolException(
-                        "An app's keys are required. Name their directory with --app-keys DIR, or"
-                            + " use the environment that nova-kms dev prints"));
-    CryptoProviders crypto = CryptoProviders.quickToLoad();
-    CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
-    Optional<Wallet> clusterKey = removesAccess() ? pin.of(cluster) : pin.ofApp(cluster);
+    AppKeysOption.Loaded own = keys.load();
+    CallerKeys caller = own.keys();
+    Optional<Wallet> clusterKey =
+        own.grant()
+            .map(grant -> pin.ofHolder(cluster, grant))
+            .orElseGet(() -> removesAccess() ? pin.of(cluster) : pin.ofApp(cluster));
     try (ClusterNodes nodes = new ClusterNodes(cluster, clusterKey)) {
       if (requiresChannel()) {
         nodes.requireChannels();
       }
       run(
           nodes
-              .asApp(caller)
+              .asApp(caller, UnaryOperator.identity())
               .attesting(
                   () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
     }
@@ -90,12 +79,16 @@ abstract class AppCommand extends Subcommand {
 
   /** Returns the directory of the instance's keys, if the option or the environment names one. */
   final Optional<Path> keyDirectory() {
-    return Optional.ofNullable(keys).or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"));
+    return keys.directory();
   }
 
   /** Finds the nodes for a person's calls. The caller closes the result. */
   final ClusterNodes nodesForPerson() {
     return new ClusterNodes(cluster, pin.of(cluster));
+  }
+
+  final ClusterOptions cluster() {
+    return cluster;
   }
 
   private URI capsule() {

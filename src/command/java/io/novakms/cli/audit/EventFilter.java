@@ -31,8 +31,20 @@ final class EventFilter {
   @Option(names = "--app", paramLabel = "ID", description = "Of this app.")
   private AppId app;
 
-  @Option(names = "--wallet", paramLabel = "ADDRESS", description = "Of this caller.")
+  @Option(
+      names = "--wallet",
+      paramLabel = "ADDRESS",
+      description = "Of this caller, and of the holders of its grants.")
   private Wallet wallet;
+
+  @Option(names = "--grant", paramLabel = "NAME", description = "Of the grants with this name.")
+  private String grant;
+
+  @Option(names = "--holder", paramLabel = "ADDRESS", description = "Of grants to this wallet.")
+  private Wallet holder;
+
+  @Option(names = "--issuer", paramLabel = "ADDRESS", description = "Of grants from this instance.")
+  private Wallet issuer;
 
   @Option(
       names = "--request",
@@ -73,9 +85,21 @@ final class EventFilter {
     JsonNode fields = event.fields();
     return period().contains(event.time())
         && (app == null || fields.path("app_id").asString("").equals(app.toString()))
-        && (wallet == null || fields.path("wallet").asString("").equals(wallet.address()))
+        && (has(event, "wallet", wallet) || has(event, "issuer", wallet))
+        && has(event, "holder", holder)
+        && has(event, "issuer", issuer)
+        && (grant == null || isOfGrant(event))
         && (request == null || event.field("request").filter(requestId()::equals).isPresent())
         && (name == null || names().matches(event));
+  }
+
+  private static boolean has(Event event, String field, Wallet wanted) {
+    return wanted == null || event.field(field).filter(wanted.address()::equals).isPresent();
+  }
+
+  /** A revocation of all grants also ends this one. */
+  private boolean isOfGrant(Event event) {
+    return event.field("grant").filter(one -> one.equals(grant) || one.equals("*")).isPresent();
   }
 
   /** Accepts the id as errors show it, too: {@code [request ID]}. */

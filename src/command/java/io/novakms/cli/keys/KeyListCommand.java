@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "list",
     description = {
-      "List an app's keys and secrets with their state and last use, and the last use of each"
+      "List an app's keys, secrets and grants with their state and last use, and the last use of each"
           + " generation.",
       "Times are the start of an hour. If use may be missing up to now, for example because a"
           + " member is down, the command prints what is known and exits with 3."

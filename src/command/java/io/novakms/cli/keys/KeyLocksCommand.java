@@ -8,13 +8,14 @@ import picocli.CommandLine.Command;
 /** {@code nova-kms key locks}. */
 @Command(
     name = "locks",
-    description = "List the disabled names and minimum generations of an app, and who set them.",
+    description =
+        "List the disabled names, minimum generations and revoked grants of an app, and who set them.",
     footer = "  nova-kms key locks --app 2 --key owner.json")
 final class KeyLocksCommand extends ManagerSubcommand {
   @Override
   ExitCode run(AppRoutes routes) {
     LockReport report = new LockReport(routes.call("locks/list", Output.object()));
-    List<String> lines = report.locks().all().stream().map(LockReport::describe).toList();
+    List<String> lines = report.sentences();
     return report.print(output(), lines.isEmpty() ? List.of("The app has no locks.") : lines);
   }
 }

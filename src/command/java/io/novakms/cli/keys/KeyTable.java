@@ -2,7 +2,6 @@ package io.novakms.cli.keys;
 
 import io.novakms.cli.KeyUseText;
 import io.novakms.cli.Output;
-import io.novakms.keys.AppLocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +14,18 @@ final class KeyTable {
 
   private static final Map<String, String> KINDS =
       Map.of(
-          "signing", "signing keys",
-          "public_key", "signing keys that have not signed",
-          "derived", "derived paths",
-          "secret", "secrets");
+          "signing",
+          "signing keys",
+          "public_key",
+          "signing keys that have not signed",
+          "derived",
+          "derived paths",
+          "secret",
+          "secrets",
+          "grant",
+          "grants",
+          "issued_grant",
+          "grants that were not used");
 
   private KeyTable() {}
 
@@ -35,9 +42,11 @@ final class KeyTable {
             "ADDRESS",
             "POLICY_HASH"));
     list.path("keys").forEach(key -> rows.add(row(key)));
+    list.path("grants")
+        .forEach(grant -> rows.add(row(grant.asObject().deepCopy().put("kind", "grant"))));
     output.table(rows);
     output.line("");
-    AppLocks.of(list).all().forEach(lock -> output.line(LockReport.describe(lock)));
+    new LockReport(list).sentences().forEach(output::line);
     list.path("cut").forEachEntry((kind, hour) -> output.line(cut(kind, hour)));
     if (list.path("more_secrets").asBoolean(false)) {
       output.line("The list is cut: the app may have more secrets. 'secret list' names all.");
@@ -58,7 +67,7 @@ final class KeyTable {
             : name,
         key.path("algorithm").asString("-"),
         key.path("generation").asString("-"),
-        key.path("state").asString(""),
+        key.path("state").asString("-"),
         KeyUseText.hour(key),
         key.path("address").asString("-"),
         key.path("policy_hash").asString("-"));

@@ -2,12 +2,14 @@ package io.novakms.cli.keys;
 
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.KeyUseText;
 import io.novakms.cli.Output;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.Lock;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** A node's response about an app's locks. */
@@ -23,6 +25,23 @@ record LockReport(JsonNode json) {
             ? " disabled '" + disabled.name() + "'"
             : " set the minimum generation " + ((Lock.Minimum) lock).generation();
     return lock.by() + what + " at " + lock.at().truncatedTo(ChronoUnit.SECONDS) + ".";
+  }
+
+  /** Returns one sentence for each lock, and for each revocation of grants. */
+  List<String> sentences() {
+    return Stream.concat(
+            locks().all().stream().map(LockReport::describe),
+            json.path("revoked").valueStream().map(LockReport::revocation))
+        .toList();
+  }
+
+  private static String revocation(JsonNode revoked) {
+    String name = revoked.path("grant").asString("");
+    return "%s revoked %s at %s."
+        .formatted(
+            revoked.path("by").asString(""),
+            name.equals("*") ? "all grants" : "the grants named '" + name + "'",
+            KeyUseText.time(revoked.path("at_ms")));
   }
 
   /** Returns whether every member has confirmed the change. */

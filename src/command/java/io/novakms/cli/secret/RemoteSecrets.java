@@ -3,9 +3,9 @@ package io.novakms.cli.secret;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ManagingCommand;
 import io.novakms.cli.Output;
 import io.novakms.cli.SideBySide;
-import io.novakms.crypto.WalletKey;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
@@ -25,15 +25,19 @@ final class RemoteSecrets implements AutoCloseable {
   private final ClusterNodes nodes;
   private final ClusterCaller caller;
 
-  RemoteSecrets(AppId app, WalletKey wallet, ClusterNodes nodes, AllowedImages images) {
-    this.app = app;
+  RemoteSecrets(ManagingCommand.Manager manager, ClusterNodes nodes, AllowedImages images) {
+    this.app = manager.app().orElseThrow();
     this.nodes = nodes;
     try {
-      this.caller = nodes.asPerson(wallet, images::select);
+      this.caller = manager.caller().apply(nodes, images::select);
     } catch (RuntimeException e) {
       nodes.close();
       throw e;
     }
+  }
+
+  boolean isPinned() {
+    return nodes.isPinned();
   }
 
   /** Lets the next call begin at any node. */
@@ -77,6 +81,9 @@ final class RemoteSecrets implements AutoCloseable {
 
   /** A node can't seal its refusal of an unknown route, which would leave every write in doubt. */
   private boolean takesBatches() {
+    if (caller.keys().grant().isPresent()) {
+      return true;
+    }
     Optional<ObjectNode> smallest = Optional.of(Output.object().put("limit", 1));
     return caller.call("POST", route("list"), smallest).path("takes_batches").asBoolean(false);
   }

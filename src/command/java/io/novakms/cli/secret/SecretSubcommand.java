@@ -3,14 +3,11 @@ package io.novakms.cli.secret;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ManagingCommand;
 import io.novakms.cli.PinOption;
-import io.novakms.cli.Subcommand;
-import io.novakms.cli.WalletOptions;
 import io.novakms.config.TypedText;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
-import io.novakms.model.Wallet;
 import io.novakms.registry.VersionListing;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.tx.PatientRpc;
@@ -26,15 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A subcommand of {@code nova-kms secret}, with the options that all of them have. */
-abstract class SecretSubcommand extends Subcommand {
-  @Option(
-      names = "--app",
-      required = true,
-      paramLabel = "ID",
-      description = "The app's id in the registry.")
-  private AppId app;
-
-  @Mixin private WalletOptions wallet;
+abstract class SecretSubcommand extends ManagingCommand {
   @Mixin private ClusterOptions cluster;
   @Mixin private PinOption pin;
 
@@ -62,14 +51,11 @@ abstract class SecretSubcommand extends Subcommand {
     }
   }
 
-  /** Loads the wallet and finds the nodes. The caller closes the result. */
+  /** Loads the keys and finds the nodes. The caller closes the result. */
   final RemoteSecrets open() {
-    return open(pin.of(cluster));
-  }
-
-  private RemoteSecrets open(Optional<Wallet> clusterKey) {
     AllowedImages images = allowedImages();
-    return new RemoteSecrets(app, wallet.load(), new ClusterNodes(cluster, clusterKey), images);
+    Manager manager = manager(false);
+    return new RemoteSecrets(manager, new ClusterNodes(cluster, pin.of(cluster, manager)), images);
   }
 
   /**
@@ -81,10 +67,9 @@ abstract class SecretSubcommand extends Subcommand {
       return open();
     }
     String risk = UnnamedImage.SECRET.warningUnder(cluster.settings());
-    Optional<Wallet> clusterKey = pin.of(cluster);
-    RemoteSecrets secrets = open(clusterKey);
+    RemoteSecrets secrets = open();
     try {
-      if (measurements.isEmpty() && clusterKey.isEmpty() && hasEnclaveImage()) {
+      if (measurements.isEmpty() && !secrets.isPinned() && hasEnclaveImage()) {
         throw new ToolException(
             ("Nothing was sent. A version of the KMS was enrolled as an enclave image, and " + risk)
                 + ". Name the nodes' image with --measurement, or add --measurement none to trust"
