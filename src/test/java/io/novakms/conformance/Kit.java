@@ -27,6 +27,7 @@ final class Kit {
             GenerationScenes.all(),
             EncryptionScenes.all(),
             LockScenes.all(),
+            GrantScenes.all(),
             ChannelScenes.all(),
             EnvelopeScenes.all(),
             CapsuleScenes.all(),

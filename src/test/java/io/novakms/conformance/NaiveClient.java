@@ -177,7 +177,7 @@ final class NaiveClient implements Client {
         node = URI.create(request.at("/nodes/0/url").asString() + "/nonce");
         URI registry = URI.create(request.path("rpcUrl").asString());
         send(HttpRequest.newBuilder(registry).POST(BodyPublishers.ofString("[]")).build(), time);
-        return object().put("mode", request.path("mode").asString());
+        return object().put("mode", request.path("mode").asString()).put("grant", true);
       }
       send(HttpRequest.newBuilder(node).build(), time);
       String invented = Base64.getEncoder().encodeToString(new byte[] {1, 2, 3});

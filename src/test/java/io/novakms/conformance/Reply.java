@@ -28,6 +28,8 @@ record Reply(String asked, ObjectNode answer) {
           "key_missing",
           "key_disabled",
           "generation_retired",
+          "not_granted",
+          "grant_refused",
           "unavailable");
 
   /**

@@ -79,6 +79,10 @@ final class Stage implements AutoCloseable {
     return app;
   }
 
+  Wallet appWallet() {
+    return appWallet;
+  }
+
   /** The teePubkey of its instance. */
   TeePublicKey appKey() {
     return appKey;
@@ -161,6 +165,18 @@ final class Stage implements AutoCloseable {
   void allowsEnvelopes() {
     allowsEnvelopes = true;
     connect(knownNodes);
+  }
+
+  /**
+   * Gives the adapter a new client that holds {@code grant}.
+   *
+   * @throws UnsupportedException if the adapter does not confirm the grant
+   */
+  void holds(ObjectNode grant) {
+    Reply reply = connect(knownNodes, JSON.objectNode().set("grant", grant));
+    if (!reply.answer().path("grant").asBoolean(false)) {
+      throw new UnsupportedException();
+    }
   }
 
   /** Returns a request of the client with its channel's key; empty if it is in no channel. */
