@@ -3651,7 +3651,7 @@ components:
           description: The app.
           type: integer
         secrets:
-          description: The name, version and time of each secret.
+          description: The name, version and time of each secret, and `expires_at_ms`, which is null if it has no TTL.
           type: array
           items: {type: object, required: [name, version, updated_at_ms]}
         complete:

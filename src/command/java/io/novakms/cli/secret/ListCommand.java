@@ -30,16 +30,25 @@ final class ListCommand extends SecretSubcommand {
     if (!takesOwnCopy) {
       CommandException.requireCompleteList(list.path("complete").asBoolean(false));
     }
-    List<List<String>> rows = new ArrayList<>(List.of(List.of("NAME", "UPDATED", "VERSION")));
+    List<List<String>> rows =
+        new ArrayList<>(List.of(List.of("NAME", "UPDATED", "VERSION", "EXPIRES")));
     for (JsonNode secret : list.path("secrets")) {
-      Instant updated = Instant.ofEpochMilli(secret.path("updated_at_ms").asLong(0));
       rows.add(
           List.of(
               secret.path("name").asString(""),
-              updated.truncatedTo(ChronoUnit.SECONDS).toString(),
-              secret.path("version").asString("")));
+              time(secret.path("updated_at_ms")),
+              secret.path("version").asString(""),
+              time(secret.path("expires_at_ms"))));
     }
     output().result(list, () -> output().table(rows));
     return ExitCode.OK;
+  }
+
+  /** A node of release 2.0.0 does not tell whether a secret expires. */
+  private static String time(JsonNode millis) {
+    if (!millis.isNumber()) {
+      return millis.isNull() ? "never" : "unknown";
+    }
+    return Instant.ofEpochMilli(millis.asLong(0)).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

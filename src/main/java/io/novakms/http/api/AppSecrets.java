@@ -38,7 +38,7 @@ public class AppSecrets {
   private static final int MAX_PAGE = 1_000;
 
   /** The JSON of a listed secret without its name, at most. */
-  private static final int ENTRY_BYTES = 128;
+  private static final int ENTRY_BYTES = 168;
 
   private final AppData data;
   private final SecretMeters meters;
@@ -150,7 +150,8 @@ public class AppSecrets {
           .addObject()
           .put("name", nameOf(record.key()))
           .put("version", record.valueVersion())
-          .put("updated_at_ms", record.updatedAtMs());
+          .put("updated_at_ms", record.updatedAtMs())
+          .put("expires_at_ms", record.ttlMs() == 0 ? null : record.expiresAtMs());
     }
     meters.count(Operation.LIST);
     return found.size() > count ? page.put("next", nameOf(keys.get(count - 1))) : page;

@@ -14,6 +14,7 @@ import io.novakms.policy.PolicyVectors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -306,6 +307,17 @@ class SecretCommandTest {
     Path key = Files.writeString(directory.resolve("stranger.key"), "77".repeat(32));
 
     assertThat(run(instance(index), "admins", "--key", key).err()).contains("not an admin");
+  }
+
+  @Test
+  void listShowsWhenEachSecretExpires() {
+    run(owner().piping("a"), "set", "lasting").ok();
+    JsonNode set = run(owner().piping("b"), "set", "token", "--ttl", 3600, "--json").ok().json();
+    Instant end = Instant.ofEpochSecond(set.get("updated_at_ms").asLong() / 1000 + 3600);
+
+    assertThat(run(owner(), "list").ok().out().lines())
+        .map(line -> line.replaceFirst(" .* ", " "))
+        .containsExactly("NAME EXPIRES", "lasting never", "token " + end);
   }
 
   @Test
