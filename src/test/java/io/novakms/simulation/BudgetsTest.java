@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -68,9 +69,10 @@ class BudgetsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
-  void nodesThatShareABudgetTakeTurnsInsteadOfOvertakingEachOther(int size) {
-    cluster = new ChangingCluster(58, size, Map.of());
+  @CsvSource({"3, false, 90", "5, false, 150", "3, true, 105"})
+  void nodesThatShareABudgetTakeTurnsInsteadOfOvertakingEachOther(
+      int size, boolean hasJournals, long bound) {
+    cluster = new ChangingCluster(58, size, hasJournals ? Map.of() : NO_JOURNAL);
     int payments = 10;
     // First calls wait for the registry, for different times at different nodes.
     pay(size, 1);
@@ -78,10 +80,9 @@ class BudgetsTest {
 
     pay(32, payments);
 
-    // At best, one claim and one proposal serve all callers of a node. Without turns, three nodes
-    // need more than three times as many.
-    long fewest = 2L * size * payments;
-    assertThat(rounds() - before).isLessThan(fewest * 7 / 4);
+    // At best, one claim and one proposal serve all callers of a node: 20 rounds for each node.
+    // With journals the responses come later, so some callers miss their node's next turn.
+    assertThat(rounds() - before).isLessThan(bound);
   }
 
   @Test

@@ -25,9 +25,10 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("ci")
 class DurableClaimsTest {
   private static final Duration TWO_TICKS = Duration.ofSeconds(10);
+  private static final Duration SLOW_SYNC = Duration.ofMillis(100);
   private static final Payments KEY = new Payments("budgeted", 100, 3_600);
 
-  private static final Map<String, String> SOON_COMPACTED =
+  static final Map<String, String> SOON_COMPACTED =
       Map.of("TOMBSTONE_RETENTION_MS", "40000", "SYNC_INTERVAL_SECONDS", "20");
 
   @AutoClose private ChangingCluster cluster;
@@ -138,6 +139,29 @@ class DurableClaimsTest {
   }
 
   @Test
+  void thirtyClaimsOfOneKeyAreAllDecidedOnSlowDisks() {
+    start(Map.of());
+    cluster.machines().forEach(node -> node.delays().slow("sync journal-.*", SLOW_SYNC));
+    AppClient app = cluster.app();
+    List<Integer> statuses = new ArrayList<>();
+
+    for (int i = 0; i < 30; i++) {
+      // With an id, even a refusal needs a proposal.
+      ObjectNode write = DataCalls.value("lock", "v").put("if_absent", true).put("id", "id-" + i);
+      Machine node = cluster.machines().get(i % 3);
+      cluster
+          .nodes()
+          .begin(
+              app.process(),
+              Duration.ZERO,
+              () -> statuses.add(app.call(node, "PUT", "/kms/data", write).status()));
+    }
+
+    cluster.nodes().becomes(() -> statuses.size() == 30);
+    assertThat(statuses).containsOnly(200, 409).containsOnlyOnce(200);
+  }
+
+  @Test
   void outcomesOfRequestsOutlastARestartOfAllMembers() {
     start(Map.of());
     ObjectNode write =
@@ -213,7 +237,7 @@ class DurableClaimsTest {
     start(SOON_COMPACTED);
     ok(cluster.put(a, "taken", "v", false));
     c.kill();
-    fillDisk(b);
+    fillDisk(cluster, b);
 
     assertThat(cluster.put(a, "taken", "w", true).status()).isEqualTo(409);
   }
@@ -296,7 +320,7 @@ class DurableClaimsTest {
     assertThat(condition.getAsBoolean()).isTrue();
   }
 
-  private void fillDisk(Machine node) {
+  static void fillDisk(ChangingCluster cluster, Machine node) {
     node.disk().setFull(true);
     NodeJournal journal = node.node().journal().orElseThrow();
     cluster.nodes().becomes(() -> journal.status().orElseThrow().state() == State.FULL);

@@ -85,6 +85,33 @@ class NamedRemedyTest {
     ok(cluster.put(healthy, "claimed", "v", true));
   }
 
+  @Test
+  void namedCommandEndsTheWaitOfClaimsAfterAVoteOnAFullDisk() {
+    cluster = new ChangingCluster(3, 3, DurableClaimsTest.SOON_COMPACTED);
+    Machine healthy = cluster.machines().get(0);
+    Machine restarted = cluster.machines().get(1);
+    Machine dead = cluster.machines().get(2);
+    cluster.pass(Duration.ofSeconds(30));
+    ok(cluster.put(healthy, "old", "v", false));
+    dead.kill();
+    DurableClaimsTest.fillDisk(cluster, restarted);
+    assertThat(cluster.put(healthy, "old", "w", true).status()).isEqualTo(409);
+    restarted.kill();
+    restarted.disk().setFull(false);
+    restarted.start();
+    cluster.pass(Duration.ofMinutes(1));
+
+    ok(cluster.get(healthy, "old", false));
+    ok(cluster.put(healthy, "plain", "v", false));
+    String command = "'nova-kms node lost " + dead.wallet() + " --node " + restarted.url();
+    assertThat(cluster.put(healthy, "claimed", "v", true).message()).contains(command);
+    assertThat(cluster.status(healthy).at("/node/verdict/payments").toString()).contains(command);
+    new Remedies(cluster).lost(restarted, dead.wallet().toString());
+    cluster.pass(Duration.ofSeconds(30));
+
+    ok(cluster.put(healthy, "again", "v", true));
+  }
+
   private void assertNamed(Machine node, String command) {
     assertThat(cluster.get(node, "old", false).message()).contains(command);
     assertThat(cluster.put(node, "claimed", "v", true).message()).contains(command);

@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -47,7 +48,7 @@ final class ClaimNetwork implements Operation.Network {
       new DoublingDelay(Duration.ofMillis(20), Duration.ofMillis(320));
 
   /** Shared with the registers of ledgers. */
-  final LedgerTurns turns;
+  final NodeTurns turns;
 
   final RunningProposals proposals;
 
@@ -88,19 +89,17 @@ final class ClaimNetwork implements Operation.Network {
     this.timeout = timeout;
     this.clock = clock;
     this.random = random;
-    this.turns = new LedgerTurns(context, timeout.dividedBy(2));
+    this.turns = new NodeTurns(context, timeout.dividedBy(2));
   }
 
   /** Returns this member's response to a claim or proposal of any node, this one included. */
   ClaimResponse answer(VerifiedSecret secret, ClaimRequest request) {
     ClaimResponse response = member.answer(secret, request);
-    if (request.recordKey().isLedger()) {
-      boolean isDone = response.verdict() == Verdict.DONE;
-      if (request.ballot().isPresent()) {
-        turns.claimed(request.recordKey(), request.view().member(), isDone);
-      } else if (request.proposal().isPresent() && isDone) {
-        turns.accepted(request.recordKey(), request.view().member());
-      }
+    boolean isDone = response.verdict() == Verdict.DONE;
+    if (request.ballot().isPresent()) {
+      turns.claimed(request.recordKey(), request.view().member(), isDone);
+    } else if (request.proposal().isPresent() && isDone) {
+      turns.accepted(request.recordKey(), request.view().member());
     }
     return response;
   }
@@ -186,6 +185,11 @@ final class ClaimNetwork implements Operation.Network {
     } else {
       context.scheduler().after(backOff, next);
     }
+  }
+
+  @Override
+  public CompletableFuture<Void> turn(RecordKey recordKey) {
+    return turns.turn(recordKey);
   }
 
   @Override

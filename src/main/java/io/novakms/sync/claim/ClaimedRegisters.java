@@ -28,7 +28,7 @@ record ClaimedRegisters(Claims claims) implements Registers {
   }
 
   @Override
-  public LedgerTurns turns() {
+  public NodeTurns turns() {
     return claims.network.turns;
   }
 

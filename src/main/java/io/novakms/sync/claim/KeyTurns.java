@@ -34,18 +34,21 @@ final class KeyTurns {
   private final Function<String, UndecidedException> undecided;
   private final WaitingRequests waiting;
 
-  /** The end of the operation that is under way for each key. */
-  private final ConcurrentMap<RecordKey, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
+  /** The end of the operation that is under way for each key, and whether it was decided. */
+  private final ConcurrentMap<RecordKey, CompletableFuture<Boolean>> ends =
+      new ConcurrentHashMap<>();
 
   /** The read that is shared by the operations that wait for such an end. */
-  private final ConcurrentMap<CompletableFuture<Void>, Operation> looks = new ConcurrentHashMap<>();
+  private final ConcurrentMap<CompletableFuture<Boolean>, Operation> looks =
+      new ConcurrentHashMap<>();
 
   /** One operation on one key. Used by the thread of its request. */
   static final class Turn {
     final RecordKey recordKey;
     private final ChangeFunction change;
     private final long askedAt;
-    private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private boolean hasWaited;
     private Operation operation;
     private Attempt<Decided> outcome;
 
@@ -79,7 +82,10 @@ final class KeyTurns {
     this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
   }
 
-  /** Gives each turn an outcome. It gives up once none has been decided for a whole time-out. */
+  /**
+   * Gives each turn an outcome. It gives up once neither they nor the operations that they wait for
+   * have had a decision for a whole time-out.
+   */
   void run(VerifiedSecret secret, List<Turn> turns) {
     try {
       Request request = new Request(secret, turns);
@@ -110,7 +116,7 @@ final class KeyTurns {
       turn.operation.giveUp();
     }
     ends.remove(turn.recordKey, turn.end);
-    turn.end.complete(null);
+    turn.end.complete(turn.outcome != null && turn.outcome.result().isPresent());
   }
 
   /** The waits of one request, which share a deadline. */
@@ -154,6 +160,8 @@ final class KeyTurns {
       try {
         if (turn.change instanceof ChangeFunction.Read) {
           turn.operation.look();
+        } else if (turn.hasWaited) {
+          turn.operation.claimInTurn();
         } else {
           turn.operation.claim();
         }
@@ -166,7 +174,8 @@ final class KeyTurns {
     void awaitTaken(List<Turn> turns) {
       List<Runnable> waits = new ArrayList<>();
       for (Turn turn : turns) {
-        CompletableFuture<Void> before = ends.get(turn.recordKey);
+        CompletableFuture<Boolean> before = ends.get(turn.recordKey);
+        turn.hasWaited = true;
         if (before != null && turn.change.canShareRead()) {
           // Most of the operations that start together lose, and one read can tell them all.
           Operation look = look(turn.recordKey, before);
@@ -178,13 +187,17 @@ final class KeyTurns {
       waits.forEach(Runnable::run);
     }
 
-    private void awaitEnd(Turn turn, CompletableFuture<Void> before) {
-      if (waiting.await(before.thenApply(ended -> true), this::left).isEmpty()) {
+    private void awaitEnd(Turn turn, CompletableFuture<Boolean> before) {
+      Optional<Boolean> isDecided = waiting.await(before.copy(), this::left);
+      if (isDecided.isEmpty()) {
         fail(turn, "too many requests wait for this key");
+      } else if (isDecided.get()) {
+        noteDecision();
       }
     }
 
     private void answerFrom(Turn turn, Decided seen) {
+      noteDecision();
       turn.change
           .answer((Seen) seen.result())
           .ifPresent(result -> succeed(turn, new Decided(result, seen.record(), seen.replicas())));
@@ -206,6 +219,10 @@ final class KeyTurns {
 
     private void succeed(Turn turn, Decided decided) {
       turn.outcome = Attempt.of(() -> decided);
+      noteDecision();
+    }
+
+    private void noteDecision() {
       // A decision that is only collected after a time-out must not begin another wait.
       if (left().compareTo(Duration.ZERO) > 0) {
         lastDecided = context.ticker().nanos();
@@ -219,7 +236,7 @@ final class KeyTurns {
     }
 
     /** Returns the read that begins once {@code before} has ended. */
-    private Operation look(RecordKey recordKey, CompletableFuture<Void> before) {
+    private Operation look(RecordKey recordKey, CompletableFuture<Boolean> before) {
       Operation look = new Operation(secret, recordKey, new ChangeFunction.Read(), network);
       Operation shared = looks.putIfAbsent(before, look);
       if (shared != null) {

@@ -69,7 +69,7 @@ public final class LedgerRegisters {
    * that of another node. It returns at once if no other node has just used the ledger.
    */
   public void awaitTurn(String key) {
-    LedgerTurns turns = registers.turns();
+    NodeTurns turns = registers.turns();
     // Turns only save work, so the update goes ahead however the wait ends.
     waiting.await(
         turns.turn(new RecordKey(LedgerKeys.NAMESPACE, key)).handle((due, failure) -> true),

@@ -104,6 +104,9 @@ final class Operation {
 
     /** Runs {@code next} a little later, by chance, and the later the more {@code attempts}. */
     void later(RecordKey recordKey, int attempts, Runnable next);
+
+    /** See {@link NodeTurns#turn}. */
+    CompletableFuture<Void> turn(RecordKey recordKey);
   }
 
   /** One question to all members, and what they said so far. */
@@ -283,6 +286,19 @@ final class Operation {
     }
   }
 
+  /** Asks for a promise once that is unlikely to overtake the claim of another node. */
+  void claimInTurn() {
+    network
+        .turn(recordKey)
+        .handle((_, _) -> true)
+        .thenRun(this::claim)
+        .exceptionally(
+            failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
+  }
+
   private void begin(Optional<Ballot> ballot, Optional<Proposal> proposal, Result ifAccepted) {
     Round next = new Round(network, ballot, proposal, ifAccepted);
     synchronized (this) {
@@ -436,6 +452,8 @@ final class Operation {
       }
       Proposal proposal = new Proposal(ballot.get(), next.record(), next.past());
       begin(Optional.empty(), Optional.of(proposal), next.result());
+    } else if (wasOvertaken()) {
+      claimInTurn();
     } else {
       claim();
     }

@@ -29,7 +29,7 @@ interface Registers {
   long nowMs();
 
   /** Returns the schedule by which nodes take turns with a ledger. */
-  LedgerTurns turns();
+  NodeTurns turns();
 
   /** Returns an operation that has not started. */
   Operation operation(VerifiedSecret secret, RecordKey key, ChangeFunction change);

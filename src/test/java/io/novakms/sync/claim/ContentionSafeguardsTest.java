@@ -26,6 +26,7 @@ import io.novakms.testing.RotatedSecrets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,34 @@ class ContentionSafeguardsTest {
 
     assertUndecidedAfter(TIMEOUT, () -> a.write(put(new RecordKey(APP, "key-39"), "value")));
     batch.get();
+  }
+
+  @Test
+  void waitForAKeyContinuesWhileItsWritesAreDecidedButForAtMostThreeTimeouts() {
+    c.isReachable = false;
+    b.latency = TIMEOUT.dividedBy(5);
+
+    // Each write takes two fifths of a time-out.
+    assertThat(writtenOf(10)).isEqualTo(7);
+  }
+
+  @Test
+  void waitForAKeyAlsoContinuesForARequestThatSharesReads() {
+    c.isReachable = false;
+    b.latency = TIMEOUT.dividedBy(5);
+    cluster.loop.concurrently(() -> writtenOf(3));
+    cluster.loop.pass(TIMEOUT.dividedBy(10));
+
+    assertThat(a.write(delete())).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void waitForAKeyIsNotExtendedByWritesThatFail() {
+    cluster.drop(ClaimRequest.CLAIM);
+    cluster.loop.concurrently(() -> a.write(put("first")));
+    cluster.loop.pass(TIMEOUT.dividedBy(2));
+
+    assertUndecidedAfter(TIMEOUT, () -> a.write(put("second")));
   }
 
   @Test
@@ -211,6 +240,15 @@ class ContentionSafeguardsTest {
     assertRefusedAs(Kind.UNAVAILABLE, () -> a.write(put("second")));
 
     assertThat(cluster.nowMs()).isEqualTo(startMs);
+  }
+
+  /** Returns how many of that number of concurrent writes of one key succeed. */
+  private long writtenOf(int writes) {
+    List<Supplier<Attempt<Outcome>>> calls =
+        IntStream.range(0, writes)
+            .mapToObj(i -> cluster.loop.concurrently(() -> Attempt.of(() -> a.write(put("v" + i)))))
+            .toList();
+    return calls.stream().filter(call -> call.get().result().isPresent()).count();
   }
 
   /** Starts a batch of 40 writes, of which eight are decided every 800 ms. */

@@ -21,6 +21,7 @@ import io.novakms.testing.Members;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class OperationTest {
@@ -181,6 +182,11 @@ class OperationTest {
         Optional<Proposal> proposal) {
       asked = round;
       proposed = proposal;
+    }
+
+    @Override
+    public CompletableFuture<Void> turn(RecordKey recordKey) {
+      return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -14,14 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Lets the nodes that write one ledger take turns, so that they do not undo each other's claims.
+ * Lets the nodes that write one key take turns, so that they do not undo each other's claims.
  *
  * <p>Every member sees all claims and proposals, so no further message is needed: a node waits
  * while another one is between its claim and its proposal, and the node that wrote least recently
- * goes next. This only saves work. Ballots keep the ledger correct if nodes disagree about the
- * order. Safe for use by many threads.
+ * goes next. A member follows every ledger, but an app's key only once it has asked for a turn.
+ * This only saves work. Ballots keep the key correct if nodes disagree about the order. Safe for
+ * use by many threads.
  */
-final class LedgerTurns {
+final class NodeTurns {
   /** A claim without a proposal is taken as abandoned after this many round trips. */
   private static final int TRIPS_PER_TURN = 4;
 
@@ -38,7 +39,7 @@ final class LedgerTurns {
   // Guarded by the lock of this object.
   private final Map<RecordKey, Queue> queues = new HashMap<>();
 
-  /** The nodes that use one ledger. Times are those of the ticker. */
+  /** The nodes that use one key. Times are those of the ticker. */
   private final class Queue {
     /** The node that is next comes first. */
     final List<Wallet> nodes = new ArrayList<>();
@@ -49,7 +50,7 @@ final class LedgerTurns {
     Wallet claimant;
 
     /** When the latest claim or proposal was seen. */
-    long changedAt;
+    long changedAt = ticker.nanos();
 
     /** The usual time from a claim to its proposal. */
     long tripNanos = MIN_TRIP_NANOS;
@@ -65,7 +66,7 @@ final class LedgerTurns {
   }
 
   /** Creates turns for which nobody waits longer than {@code maxWait}. */
-  LedgerTurns(SyncContext context, Duration maxWait) {
+  NodeTurns(SyncContext context, Duration maxWait) {
     this.self = context.self();
     this.scheduler = context.scheduler();
     this.ticker = context.ticker();
@@ -77,10 +78,9 @@ final class LedgerTurns {
     return Duration.ofNanos(maxWaitNanos);
   }
 
-  /** Notes that {@code node} claimed the ledger, and whether this member gave its promise. */
-  synchronized void claimed(RecordKey ledger, Wallet node, boolean isPromised) {
-    Queue queue =
-        isPromised ? queues.computeIfAbsent(ledger, none -> new Queue()) : queues.get(ledger);
+  /** Notes that {@code node} claimed the key, and whether this member gave its promise. */
+  synchronized void claimed(RecordKey key, Wallet node, boolean isPromised) {
+    Queue queue = isPromised && key.isLedger() ? follow(key) : queues.get(key);
     if (queue == null) {
       return;
     }
@@ -94,47 +94,49 @@ final class LedgerTurns {
   }
 
   /** Notes that this member accepted a proposal of {@code node}, which ends that node's turn. */
-  void accepted(RecordKey ledger, Wallet node) {
-    endTurn(ledger, node).forEach(waiter -> waiter.complete(null));
+  void accepted(RecordKey key, Wallet node) {
+    endTurn(key, node).forEach(waiter -> waiter.complete(null));
   }
 
   /**
-   * Returns a future that completes when this node should claim the ledger. It fails only if the
+   * Returns a future that completes when this node should claim the key. It fails only if the
    * scheduler takes no more tasks.
    */
-  CompletableFuture<Void> turn(RecordKey ledger) {
-    return turn(ledger, ticker.nanos() + maxWaitNanos);
+  CompletableFuture<Void> turn(RecordKey key) {
+    return turn(key, ticker.nanos() + maxWaitNanos);
   }
 
   /** As {@link #turn}, but not before {@code backOff} is over or another turn has ended. */
-  CompletableFuture<Void> turnAfter(RecordKey ledger, Duration backOff) {
-    return endOfTurn(ledger, backOff.toNanos()).thenComposeAsync(ended -> turn(ledger), scheduler);
+  CompletableFuture<Void> turnAfter(RecordKey key, Duration backOff) {
+    return endOfTurn(key, backOff.toNanos()).thenComposeAsync(ended -> turn(key), scheduler);
   }
 
-  /** Forgets the ledgers that nobody has used for the longest wait. */
+  /** Forgets the keys that nobody has used for the longest wait. */
   synchronized void sweep() {
     long now = ticker.nanos();
     queues.values().removeIf(queue -> now - queue.changedAt > maxWaitNanos);
   }
 
-  private synchronized CompletableFuture<Void> turn(RecordKey ledger, long deadline) {
-    Queue queue = queues.get(ledger);
-    if (queue != null) {
-      long now = ticker.nanos();
-      long wait = Math.min(queue.dueAt(self.get()) - now, deadline - now);
-      if (wait > 0) {
-        return endOfTurn(ledger, wait).thenComposeAsync(ended -> turn(ledger, deadline), scheduler);
-      }
-      // The nodes before this one have let their turns pass.
-      queue.nodes.subList(0, queue.place(self.get())).clear();
+  private synchronized CompletableFuture<Void> turn(RecordKey key, long deadline) {
+    Queue queue = follow(key);
+    long now = ticker.nanos();
+    long wait = Math.min(queue.dueAt(self.get()) - now, deadline - now);
+    if (wait > 0) {
+      return endOfTurn(key, wait).thenComposeAsync(ended -> turn(key, deadline), scheduler);
     }
+    // The nodes before this one have let their turns pass.
+    queue.nodes.subList(0, queue.place(self.get())).clear();
     return CompletableFuture.completedFuture(null);
   }
 
+  private Queue follow(RecordKey key) {
+    return queues.computeIfAbsent(key, _ -> new Queue());
+  }
+
   /** Returns a future that completes when a turn ends, or after {@code maxNanos}. */
-  private synchronized CompletableFuture<Void> endOfTurn(RecordKey ledger, long maxNanos) {
+  private synchronized CompletableFuture<Void> endOfTurn(RecordKey key, long maxNanos) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    Queue queue = queues.get(ledger);
+    Queue queue = queues.get(key);
     if (queue != null) {
       queue.waiters.removeIf(CompletableFuture::isDone);
       queue.waiters.add(ended);
@@ -144,8 +146,8 @@ final class LedgerTurns {
   }
 
   /** Moves {@code node} to the end of the queue, and returns the waiters to wake. */
-  private synchronized List<CompletableFuture<Void>> endTurn(RecordKey ledger, Wallet node) {
-    Queue queue = queues.get(ledger);
+  private synchronized List<CompletableFuture<Void>> endTurn(RecordKey key, Wallet node) {
+    Queue queue = queues.get(key);
     if (queue == null || !node.equals(queue.claimant)) {
       return List.of();
     }
