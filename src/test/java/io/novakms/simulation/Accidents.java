@@ -179,6 +179,7 @@ final class Accidents {
         some(),
         () -> {
           if (!over
+              && !faults.isPaused()
               && unmounted.isEmpty()
               && cluster.disturbances().restartable().contains(machine)
               && machine.wallet().equals(copy.wallet())) {

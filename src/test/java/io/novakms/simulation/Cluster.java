@@ -70,6 +70,7 @@ final class Cluster implements LegacyMember.Surroundings {
   private final AuditLines audit = new AuditLines();
   private long operations;
   private long misses;
+  private Duration betweenPauses = Duration.ofMinutes(30);
 
   /** The cluster of {@code plan} at its beginning; what happens goes to {@code trace}. */
   Cluster(Plan plan, Promises promises, Trace trace) {
@@ -131,6 +132,12 @@ final class Cluster implements LegacyMember.Surroundings {
   /** Makes all apps call in channels, and returns this cluster. */
   Cluster inChannels() {
     apps.forEach(app -> app.client().useChannels());
+    return this;
+  }
+
+  /** Lets the faults pause whenever they have struck for {@code time}, and returns this cluster. */
+  Cluster pausingAfter(Duration time) {
+    betweenPauses = time;
     return this;
   }
 
@@ -223,7 +230,12 @@ final class Cluster implements LegacyMember.Surroundings {
         records.begin(machines);
       }
       world.after(MONITORED, this::monitor);
-      timeline.run(plan.time());
+      Duration left = plan.time();
+      for (; left.compareTo(betweenPauses) > 0; left = left.minus(betweenPauses)) {
+        timeline.run(betweenPauses);
+        pause();
+      }
+      timeline.run(left);
       end();
     } finally {
       machines.stream().filter(Machine::isRunning).forEach(machine -> machine.process().kill());
@@ -263,16 +275,20 @@ final class Cluster implements LegacyMember.Surroundings {
     return Duration.ofMillis(chance.below((int) (2 * spread + 1)) - spread);
   }
 
-  /** No more faults: everything has to be well again within a bounded time. */
-  private void end() {
-    trace("the faults end");
-    apps.forEach(AppWork::end);
-    legacyEnds.forEach(Runnable::run);
-    faults.end();
-    disturbances.end();
-    diskFaults.end();
-    accidents.end();
-    records.end();
+  /** Lets the faults run out while the apps go on, checks the pauses, and resumes the faults. */
+  private void pause() {
+    trace("no new fault strikes");
+    faults.setPaused(true);
+    records.setPaused(true);
+    timeline.run(Disturbances.LONGEST.plus(MONITORED));
+    disturbances.repair();
+    checkMajority();
+    machines.forEach(machine -> disturbances.weaken(machine, Duration.ZERO));
+    faults.setPaused(false);
+    records.setPaused(false);
+  }
+
+  private void checkMajority() {
     network.mendAll();
     machines.forEach(machine -> machine.clock().setOffset(Duration.ZERO));
     machines.stream()
@@ -284,6 +300,19 @@ final class Cluster implements LegacyMember.Surroundings {
     trace("all members are back");
     network.mendAll();
     disturbances.startAll();
+  }
+
+  /** No more faults: everything has to be well again within a bounded time. */
+  private void end() {
+    trace("the faults end");
+    apps.forEach(AppWork::end);
+    legacyEnds.forEach(Runnable::run);
+    faults.end();
+    disturbances.end();
+    diskFaults.end();
+    accidents.end();
+    records.end();
+    checkMajority();
     accidents.consent();
     if (!becomes(this::allOpen, promises.recovery(plan))) {
       machines.stream().filter(machine -> !machine.isOpen()).forEach(this::notOpen);

@@ -96,6 +96,11 @@ final class Disturbances {
   /** Strikes no more, and lets nothing last that is under way, but for a machine that stands. */
   void end() {
     over = true;
+    repair();
+  }
+
+  /** Repairs the providers, the chain, and the machines' disks and lines. */
+  void repair() {
     for (SimulatedProvider provider : providers) {
       provider.silence(0);
       provider.stick(0);
@@ -120,7 +125,9 @@ final class Disturbances {
           chance.around(Duration.ofNanos((long) (HOUR.toNanos() / inAnHour))),
           () -> {
             if (!over) {
-              event.run();
+              if (!faults.isPaused()) {
+                event.run();
+              }
               every(kind, event);
             }
           });
@@ -132,7 +139,7 @@ final class Disturbances {
    * what it said has to be true.
    */
   void answered(Machine machine) {
-    if (cutsAtAnswer && !over && restartable().contains(machine)) {
+    if (cutsAtAnswer && !over && !faults.isPaused() && restartable().contains(machine)) {
       cutsAtAnswer = false;
       world.execute(
           () -> {
@@ -530,7 +537,7 @@ final class Disturbances {
   private void upgrade(Iterator<Machine> rest) {
     if (over || !rest.hasNext()) {
       upgrading = false;
-    } else if (restartable().isEmpty()) {
+    } else if (faults.isPaused() || restartable().isEmpty()) {
       world.after(Duration.ofSeconds(10), () -> upgrade(rest));
     } else {
       upgrade(rest.next(), rest);

@@ -68,6 +68,7 @@ final class Faults {
   private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
   private final Chance chance;
   private boolean ended;
+  private boolean isPaused;
 
   /** No faults; {@code chance} says when one strikes. */
   Faults(Chance chance) {
@@ -85,7 +86,7 @@ final class Faults {
 
   /** Whether {@code kind} strikes this time. */
   boolean strikes(Kind kind) {
-    boolean strikes = chance.once(rate(kind));
+    boolean strikes = !isPaused && chance.once(rate(kind));
     if (strikes) {
       count(kind);
     }
@@ -94,6 +95,15 @@ final class Faults {
 
   void count(Kind kind) {
     counts.merge(kind, 1L, Long::sum);
+  }
+
+  /** Lets no new fault strike, or ends that pause. */
+  void setPaused(boolean paused) {
+    isPaused = paused;
+  }
+
+  boolean isPaused() {
+    return isPaused;
   }
 
   /** From now on nothing goes wrong any more. */

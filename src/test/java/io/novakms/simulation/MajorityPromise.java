@@ -33,7 +33,12 @@ final class MajorityPromise {
     cluster.machines().forEach(machine -> firstWallets.put(machine, machine.wallet()));
   }
 
-  /** Notes which members have caught up. No accident may happen afterwards. */
+  /** Forgets which members had caught up, because accidents may have happened since. */
+  void forgetHealed() {
+    healed.clear();
+  }
+
+  /** Notes which members have caught up. */
   void noteHealed() {
     cluster.machines().stream().filter(MajorityPromise::hasCaughtUp).forEach(healed::add);
   }

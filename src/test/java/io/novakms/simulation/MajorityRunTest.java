@@ -27,6 +27,19 @@ class MajorityRunTest {
 
   @Tag("long")
   @Test
+  void twoOfThreeAlsoServeInPausesAfterWhichTheFaultsResume() {
+    Plan plan = Plan.of(10, TIME.multipliedBy(4), 3);
+
+    Cluster.Result result =
+        new Cluster(plan, Promises.TODAY, new Trace(null)).pausingAfter(TIME.multipliedBy(2)).run();
+
+    assertThat(result.violations()).isEmpty();
+    assertThat(result.owedCalls())
+        .isGreaterThanOrEqualTo(2 * 3 * 2 * ServiceProbe.Call.values().length);
+  }
+
+  @Tag("long")
+  @Test
   void noPromiseIsBrokenIfTheOwnerResetsTheHashJustBeforeTheFaultsEnd() {
     // The rate only tells the checks that a reset can happen.
     Plan plan = Plan.of(10, TIME, 3).with(3, TIME, 1, Map.of(Faults.Kind.HASH_RESET, 0.001));

@@ -51,6 +51,7 @@ final class MistypedRecords {
   private final boolean comeLater;
   private Runnable correction = () -> {};
   private boolean over;
+  private boolean isPaused;
 
   MistypedRecords(SimulatedChain chain, Process world, Chance chance) {
     this.chain = chain;
@@ -74,7 +75,9 @@ final class MistypedRecords {
   private void mistype(List<Machine> machines) {
     List<Machine> members = new ArrayList<>(machines);
     members.removeIf(machine -> !chain.members().contains(machine.wallet()));
-    if (!over && !members.isEmpty()) {
+    if (isPaused) {
+      begin(machines);
+    } else if (!over && !members.isEmpty()) {
       Machine machine = chance.oneOf(members);
       Wallet wallet = machine.wallet();
       chain.retype(wallet, chance.oneOf(UNUSABLE).apply(machine.url()));
@@ -92,6 +95,12 @@ final class MistypedRecords {
   /** Corrects what is wrong, and makes no more mistakes. */
   void end() {
     over = true;
+    setPaused(true);
+  }
+
+  /** Corrects what is wrong, and makes no mistakes while {@code paused}. */
+  void setPaused(boolean paused) {
+    isPaused = paused;
     correction.run();
     correction = () -> {};
   }

@@ -69,8 +69,10 @@ final class Pauses {
 
   /** Members that are down stay down, as far as they are a minority, and others join them. */
   private void loseMinority() {
+    connected.clear();
     connected.addAll(cluster.machines());
     int most = (connected.size() - 1) / 2;
+    promise.forgetHealed();
     promise.noteHealed();
     for (int left = chance.once(0.8) ? most : chance.between(0, most); left > 0; left--) {
       List<Machine> down = connected.stream().filter(machine -> !machine.isRunning()).toList();
