@@ -6137,6 +6137,9 @@ components:
             `conditional_writes`, `payments` and `locks`. Since 3.0.0
           type: array
           items: {type: string}
+        write_concern:
+          description: Its `KMS_WRITE_CONCERN`. Since 3.0.0
+          type: string
         awaits_claims:
           description: >-
             Whether it has yet to copy the other members' claims. If another member stops

@@ -160,14 +160,9 @@ public final class ClusterFindings {
     this.needed = new Majority(members.size()).size();
   }
 
-  /** Returns the findings about exactly these members, under the default write concern. */
-  public static List<Finding> of(List<Member> members) {
-    return members.isEmpty() ? List.of() : of(members, WriteConcern.MAJORITY);
-  }
-
-  /** Returns the findings of a node with {@code concern}, which is one of {@code members}. */
-  static List<Finding> of(List<Member> members, WriteConcern concern) {
-    return new ClusterFindings(members, concern).all();
+  /** Returns the findings about exactly these members, under that write concern. */
+  public static List<Finding> of(List<Member> members, WriteConcern concern) {
+    return members.isEmpty() ? List.of() : new ClusterFindings(members, concern).all();
   }
 
   private List<Finding> all() {

@@ -2,6 +2,7 @@ package io.novakms.http;
 
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.api.Facts;
+import io.novakms.model.WriteConcern;
 import io.novakms.node.ClusterFindings;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
@@ -171,7 +172,7 @@ final class ScriptedConsole implements AutoCloseable {
               : new Member(url(i), open || i > 0 ? State.SERVING : State.CLOSED, reason, false));
     }
     List<Finding> all = new ArrayList<>(ownFindings);
-    all.addAll(ClusterFindings.of(members));
+    all.addAll(ClusterFindings.of(members, WriteConcern.MAJORITY));
     return all;
   }
 

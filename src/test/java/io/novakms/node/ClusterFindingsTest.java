@@ -69,7 +69,7 @@ class ClusterFindingsTest {
   }
 
   private static List<Finding> findings(String states) {
-    return ClusterFindings.of(members(states));
+    return ClusterFindings.of(members(states), WriteConcern.MAJORITY);
   }
 
   private static List<Member> members(String states) {

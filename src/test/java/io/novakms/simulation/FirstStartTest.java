@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.http.api.StatusResource;
 import io.novakms.http.console.ConsoleResource;
 import io.novakms.model.Reason;
+import io.novakms.model.WriteConcern;
 import io.novakms.node.ClusterFindings;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.Finding;
@@ -214,7 +215,8 @@ class FirstStartTest {
     return ClusterFindings.of(
         nodes.machines().stream()
             .map(node -> Member.of(node.url(), PeerStatus.of(status(node))))
-            .toList());
+            .toList(),
+        WriteConcern.MAJORITY);
   }
 
   private static JsonNode status(Machine node) {

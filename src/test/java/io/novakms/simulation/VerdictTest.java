@@ -75,6 +75,7 @@ class VerdictTest {
     cluster.pass(MINUTE);
 
     expect(a, "No writes", Service.WRITES, Service.CONDITIONAL_WRITES);
+    assertThat(cluster.status(a).at("/node/write_concern").asString()).isEqualTo("all");
   }
 
   @Test

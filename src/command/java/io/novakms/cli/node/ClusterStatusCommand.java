@@ -6,6 +6,7 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.Wait;
+import io.novakms.model.WriteConcern;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.registry.rpc.ChainException;
 import java.time.Duration;
@@ -183,10 +184,14 @@ final class ClusterStatusCommand extends Subcommand {
     output().table(rows);
     output().line("");
     new RoundTrips(view.members()).print(output());
+    String rule =
+        view.concern() == WriteConcern.MAJORITY
+            ? "A write needs " + json.path("majority")
+            : "The write concern is '" + view.concern().code() + "'";
     String needed =
         json.hasNonNull("members_as_of")
             ? " last known members serve. The present members are unknown."
-            : " members serve. A write needs " + json.path("majority") + ".";
+            : " members serve. " + rule + ".";
     output().line(json.path("serving") + " of " + members.size() + needed);
     if (hasGrace(json)) {
       output().line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");

@@ -5,6 +5,7 @@ import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.LastKnownNodes;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
@@ -104,7 +105,17 @@ record ClusterView(List<MemberReport> members, Set<Wallet> superseded) {
     return members.stream().filter(member -> member.wallet().equals(wallet)).findFirst();
   }
 
-  /** Returns the number of members that a write needs. */
+  /** Returns the running members' strongest write concern. One that states none has the default. */
+  WriteConcern concern() {
+    return members.stream()
+        .filter(MemberReport::isRunning)
+        .map(member -> member.status().at("/node/write_concern").asString(""))
+        .map(code -> WriteConcern.of(code).orElse(WriteConcern.MAJORITY))
+        .reduce(WriteConcern::atLeast)
+        .orElse(WriteConcern.MAJORITY);
+  }
+
+  /** Returns the size of a majority of the members. */
   int majority() {
     return new Majority(Math.max(1, members.size())).size();
   }

@@ -25,7 +25,8 @@ final class FindingsReport {
     this.view = check.view();
     // A majority can't be counted among members that may have changed.
     if (check.staleSince().isEmpty()) {
-      ClusterFindings.of(view.members().stream().map(this::seen).toList()).forEach(this::add);
+      ClusterFindings.of(view.members().stream().map(this::seen).toList(), view.concern())
+          .forEach(this::add);
     }
     for (MemberReport member : view.members()) {
       addAll(member.findings(), member.url());

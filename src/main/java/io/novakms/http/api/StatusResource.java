@@ -73,7 +73,8 @@ public class StatusResource {
     node.set("verdict", Verdicts.of(observer.rules(), now, findings).json());
     ArrayNode countsIn = node.putArray("counts_in");
     observer.rules().countsIn().forEach(service -> countsIn.add(service.field()));
-    node.put("url_problem", observer.urlProblem().orElse(null))
+    node.put("write_concern", now.replication().concern().code())
+        .put("url_problem", observer.urlProblem().orElse(null))
         .put("data_problem", observer.dataProblem().orElse(null))
         .put("backup_age_ms", backupAgeMs(now).orElse(null))
         .putArray("findings")

@@ -153,6 +153,20 @@ class ClusterCheckTest {
         .hasSizeLessThan(250);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "all, majority, 'Writes fail, because the write concern is ''all''.'",
+    "local, one, One more failure stops conditional writes and payments.",
+    "local, '', One more failure stops writes and reads."
+  })
+  void consequenceFollowsTheStrongestWriteConcern(String some, String other, String consequence) {
+    node(0).put("service_available", false).put("reason", "starting").put("write_concern", some);
+    node(1).put("write_concern", some);
+    node(2).put("write_concern", other);
+
+    assertThat(findings().at("/0/consequence").asString()).isEqualTo(consequence);
+  }
+
   @Test
   void memberThatRefusesAppsForItsAuditLogDoesNotServe() {
     MemberReport member = members.get(0);
