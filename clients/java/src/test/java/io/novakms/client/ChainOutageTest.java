@@ -70,6 +70,32 @@ class ChainOutageTest {
   }
 
   @Test
+  void interruptedSearchDoesNotPostponeTheNextCallersSearch() {
+    FakeNode registered = nodes.get(0);
+    chain.instance(1, registered.keys, registered.node().url().toString(), true, 0);
+    Http http = new Http(HttpClient.newHttpClient());
+    Nodes shared = new FallbackNodes(withFallback(nodes.subList(1, 2)), http, FewRounds::new);
+    chain.tamper = response -> "{}";
+    shared.now(Deadline.in(Duration.ofMinutes(2)));
+    shared.noneAnswers();
+
+    Background.call(
+            () -> {
+              Thread caller = Thread.currentThread();
+              chain.tamper =
+                  response -> {
+                    caller.interrupt();
+                    return "{}";
+                  };
+              return shared.now(Deadline.in(Duration.ofMinutes(2)));
+            })
+        .join();
+    chain.tamper = response -> response;
+
+    assertThat(shared.now(Deadline.in(Duration.ofMinutes(2)))).containsExactly(registered.node());
+  }
+
+  @Test
   void fallbackIsNotUsedIfTheRegistryListsNoNode() {
     assertThatThrownBy(() -> client(withFallback(nodes)).derive("p", "", 1))
         .hasMessageContaining("lists no node");
