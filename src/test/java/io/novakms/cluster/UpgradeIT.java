@@ -1,16 +1,23 @@
 package io.novakms.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.cli.TestShell;
+import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
+import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.ControlTool;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +85,74 @@ class UpgradeIT {
             load.awaitRounds(CLIENT_ROUNDS);
           });
     }
+  }
+
+  /** The former release's command stands for the apps' clients until their step. */
+  @Test
+  void numberedStepsWorkInTheirOrder(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    startCluster(Map.of("KMS_OPERATORS", DevChain.OWNER.address()));
+    TestShell operator = cluster.asOwner();
+    ProcessBuilder app = new ProcessBuilder().redirectError(Redirect.INHERIT);
+    app.environment().putAll(cluster.clientSettings(directory));
+    app.environment().put("NOVA_KMS_APP_KEYS", directory.toString());
+    app.environment().put("NOVA_KMS_SETTINGS", nodes.getFirst().file("../cluster.env").toString());
+    app.environment().put("XDG_CACHE_HOME", directory.toString());
+    app.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Release client = Release.previous();
+    cluster.client(nodes.getFirst()).put("key", "kept".getBytes(UTF_8), 0);
+    Path backup = directory.resolve("before.backup");
+
+    for (String step : numberedSteps()) {
+      switch (step.replaceAll("[\\[\\]]", " ").strip().replaceFirst("^(\\S+) +(\\S+).*", "$1 $2")) {
+        case "Read the", "Install Java" -> {}
+        case "Install this" ->
+            assertThat(whatWouldStopANode(operator))
+                .singleElement()
+                .asString()
+                .contains("unless KMS_CUSTODIANS is none");
+        case "Install the" -> assertThat(whatWouldStopANode(operator)).isEmpty();
+        case "Make a" -> atFirstNode(operator, "backup", "--download", backup).ok();
+        case "Upgrade each" -> {
+          if (step.contains("client")) {
+            client = Release.present();
+          } else {
+            assertThat(backup).as("the backup before the first node").exists();
+            nodes.forEach(node -> replace(node, Release.present()));
+          }
+        }
+        default -> fail("no test follows the step: " + step);
+      }
+      Process read = app.command(client.command().toString(), "kv", "get", "key").start();
+      assertThat(read.waitFor(Clusters.DEADLINE)).as(step).isTrue();
+      assertThat(read.getInputStream()).as(step).hasContent("kept");
+    }
+
+    assertThat(client).isEqualTo(Release.present());
+  }
+
+  private static List<String> numberedSteps() throws IOException {
+    return Files.readAllLines(Path.of("docs/guide/upgrade-from.md")).stream()
+        .filter(line -> line.matches("\\d+\\. .*"))
+        .map(line -> line.split(" ", 2)[1])
+        .toList();
+  }
+
+  /** The check also fails for reasons that only a test has, such as the owner's public key. */
+  private static List<String> whatWouldStopANode(TestShell operator) {
+    return StrictJson.object(operator.run("cluster", "check", "--json").out())
+        .required("findings")
+        .valueStream()
+        .filter(finding -> finding.required("code").asString().equals("upgrade_stops_node"))
+        .map(finding -> finding.required("consequence").asString())
+        .toList();
+  }
+
+  private TestShell.Result atFirstNode(TestShell operator, Object... arguments) {
+    List<Object> line = new ArrayList<>(List.of("node"));
+    line.addAll(List.of(arguments));
+    line.addAll(List.of("--node", nodes.getFirst().contact().url()));
+    return operator.run(line.toArray());
   }
 
   @Test
