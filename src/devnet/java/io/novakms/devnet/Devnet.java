@@ -326,7 +326,7 @@ public final class Devnet implements AutoCloseable {
 
   private DevnetNode inDirectory(NodePlan plan, ServerKind kind) {
     NodeLaunch launch = launch(plan, options.war(), onThisMachine());
-    InitializedNode directory = InitializedNode.create(launch, authority);
+    InitializedNode directory = InitializedNode.create(launch, kind, authority);
     NodeProcess process = new NodeProcess(launch, new DirectoryPlace(directory, kind));
     // The node uses its key store. The emulator only offers the same identity to the devnet.
     CapsuleEmulator tee = newTee(directory.identity(), plan.image());

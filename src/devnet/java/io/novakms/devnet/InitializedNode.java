@@ -33,7 +33,8 @@ record InitializedNode(NodeLaunch launch, int httpsPort, int managementPort) {
   private static final Duration POLL = Duration.ofMillis(200);
 
   /** Runs {@code nova-kms init} with a certificate of {@code authority}. */
-  static InitializedNode create(NodeLaunch launch, CertificateAuthority authority) {
+  static InitializedNode create(
+      NodeLaunch launch, ServerKind kind, CertificateAuthority authority) {
     InitializedNode node = new InitializedNode(launch, FreePorts.next(), FreePorts.next());
     Path inputs = Directories.make(node.directory().resolveSibling(launch.name() + "-init"));
     Map<String, String> settings = new TreeMap<>(launch.settings());
@@ -45,7 +46,10 @@ record InitializedNode(NodeLaunch launch, int httpsPort, int managementPort) {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write in " + inputs, e);
     }
-    settings.put("HTTPS_ADDRESS", "127.0.0.1");
+    // nova-kms server refuses this setting, because Payara Micro does not follow it.
+    if (kind != ServerKind.PAYARA_MICRO) {
+      settings.put("HTTPS_ADDRESS", "127.0.0.1");
+    }
     settings.put("MANAGEMENT_PORT", Integer.toString(node.managementPort()));
     settings.put("JMX_PORT", Integer.toString(FreePorts.next()));
     settings.putIfAbsent("KMS_CUSTODIANS", "none");
