@@ -83,7 +83,8 @@ public final class NodeEntry {
             people.locks(data),
             people.listing(data),
             keys);
-    this.grants = new GrantsResource(guard, people.grants(), people.locks(data));
+    this.grants =
+        new GrantsResource(guard, people.grants(), people.locks(data), people.listing(data));
     this.routes =
         new DirectRoutes(
             guard,

@@ -46,8 +46,8 @@ public final class GrantRevokeCommand extends ManagerSubcommand {
         new LockReport(
             routes.call("grants/revoke", Output.object().put("name", isForAll ? "*" : name)));
     report.requireConfirmed();
-    if (!isForAll && !isUnused && !routes.isOfInstance()) {
-      requireListed(routes);
+    if (!isForAll && !isUnused) {
+      requireListed(report);
     }
     return report.print(
         output(),
@@ -57,12 +57,8 @@ public final class GrantRevokeCommand extends ManagerSubcommand {
   }
 
   /** A misspelled name is revoked like any other, while the grant that was meant keeps working. */
-  private void requireListed(AppRoutes routes) {
-    if (routes
-        .call("keys/list", Output.object())
-        .path("grants")
-        .valueStream()
-        .noneMatch(grant -> grant.path("name").asString("").equals(name))) {
+  private void requireListed(LockReport report) {
+    if (!report.json().path("listed").booleanValue(false)) {
       throw new CommandException(
           ExitCode.NOT_FOUND,
           ("'"

@@ -139,7 +139,7 @@ public class AppsResource {
   @POST
   @Path("grants/revoke")
   public Response revoke(@Context HttpServletRequest request, @PathParam("app") String app) {
-    return answerManager(request, app, "grant.revoke", locks::revokeAsPerson);
+    return answerManager(request, app, "grant.revoke", listing.checkingName(locks::revokeAsPerson));
   }
 
   /** Opens a channel for the other routes of this class. Each checks the permission again. */

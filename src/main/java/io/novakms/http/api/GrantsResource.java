@@ -18,18 +18,21 @@ public class GrantsResource {
   private final RequestGuard guard;
   private final GrantRequests grants;
   private final LockRequests locks;
+  private final KeyListing listing;
 
   /** Only for the container's proxy. */
   public GrantsResource() {
-    this(null, null, null);
+    this(null, null, null, null);
   }
 
   /** Creates the resource behind {@code guard}. */
   @Inject
-  public GrantsResource(RequestGuard guard, GrantRequests grants, LockRequests locks) {
+  public GrantsResource(
+      RequestGuard guard, GrantRequests grants, LockRequests locks, KeyListing listing) {
     this.guard = guard;
     this.grants = grants;
     this.locks = locks;
+    this.listing = listing;
   }
 
   /** Issues a grant, which the caller then signs. */
@@ -43,6 +46,8 @@ public class GrantsResource {
   @POST
   @Path("revoke")
   public Response revoke(@Context HttpServletRequest request) {
-    return Deferral.defer(request, copy -> guard.answerApp(copy, "grant.revoke", locks::revoke));
+    return Deferral.defer(
+        request,
+        copy -> guard.answerApp(copy, "grant.revoke", listing.checkingName(locks::revoke)));
   }
 }

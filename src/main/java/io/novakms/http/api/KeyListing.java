@@ -7,6 +7,8 @@ import io.novakms.crypto.SigningKey;
 import io.novakms.crypto.StoredValues;
 import io.novakms.grant.Right;
 import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.RequestGuard.Handler;
+import io.novakms.http.message.Fields;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.KeyLocks;
 import io.novakms.model.AppId;
@@ -101,6 +103,19 @@ public class KeyListing {
     addCoverage(response, report);
     request.reserveTexts(response.toString().length());
     return response;
+  }
+
+  /** Returns {@code revoke}, whose response then shows a name that may be misspelled. */
+  Handler<AppCaller> checkingName(Handler<AppCaller> revoke) {
+    return request -> {
+      ObjectNode response = (ObjectNode) revoke.answer(request);
+      String name = new Fields(request.body()).text("name");
+      AppId app = request.caller().appId();
+      return response.put(
+          "listed",
+          poll.of(request.secret(), app).of(app).lastUseOfNames().keySet().stream()
+              .anyMatch(used -> isGrant(used) && used.name().equals(name)));
+    };
   }
 
   private static void addGrants(ArrayNode rows, Map<UsedName, Instant> used) {

@@ -171,6 +171,8 @@ class GrantCommandsTest {
 
   @Test
   void revokingAMisspelledNameFails() {
+    Path keys = cluster.apps().getFirst().files().directory();
+    assertThat(app().run("grant", "revoke", "typo", "--app-keys", keys).status()).isEqualTo(4);
     assertThat(app().run("grant", "revoke", "typo", "--app", 2).status()).isEqualTo(4);
     app().run("grant", "revoke", "typo", "--app", 2, "--unused").ok();
   }
