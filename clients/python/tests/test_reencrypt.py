@@ -64,6 +64,16 @@ def test_old_ciphertext_takes_one_request_for_each_of_its_keys() -> None:
         assert (ciphertext_generation(new), ask.call_count) == (latest, 2)
 
 
+def test_current_ciphertext_needs_no_read_of_its_erasable_key() -> None:
+    kms = FakeKms()
+    kms.create_erasable_key("ada")
+    current = kms.encrypt(b"data", erasable_key="ada", generation=0)
+
+    with mock.patch.object(kms._node, "ask", wraps=kms._node.ask) as ask:
+        assert kms.reencrypt(current, erasable_key="ada") == current
+    assert [call.args[0].path for call in ask.call_args_list] == ["/kms/derive"]
+
+
 @pytest.mark.parametrize("is_locked", [False, True])
 def test_new_client_returns_a_current_ciphertext(is_locked: bool) -> None:
     kms = FakeKms()

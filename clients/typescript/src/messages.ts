@@ -128,7 +128,9 @@ export class MessageCipher {
     const used = valid.flatMap(({ unchanged, message }) => (unchanged ? message.generation : []));
     // The response with a single row's key names the latest generation, which saves asking for it.
     const isEarly = chosen === undefined && renewals.length === 1 && this.latest.isStale();
-    const single = isEarly ? valid[0]?.message : undefined;
+    // An erasable key needs a majority, which a current ciphertext does not.
+    const first = valid[0]?.message;
+    const single = isEarly && first?.erasableKey === undefined ? first : undefined;
     const early = single && (await this.fetch([single], deadline));
     const report = single && early?.(single);
     const target =

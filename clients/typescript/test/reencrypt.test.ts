@@ -57,6 +57,19 @@ test('an old ciphertext takes one request for each of its keys', async (t) => {
   }
 });
 
+test('a current ciphertext needs no read of its erasable key', async (t) => {
+  const kms = new FakeKms();
+  await kms.createErasableKey('ada');
+  const current = await kms.encrypt('data', { erasableKey: 'ada', generation: 0 });
+  const ask = t.mock.method(FakeNode.prototype, 'ask');
+
+  assert.deepEqual(await kms.reencrypt(current, { erasableKey: 'ada' }), current);
+  assert.deepEqual(
+    ask.mock.calls.map((call) => call.arguments[0].path),
+    ['/kms/derive'],
+  );
+});
+
 test('a new client copies a current ciphertext, also under a lock', async () => {
   for (const isLocked of [false, true]) {
     const kms = new FakeKms();

@@ -115,7 +115,9 @@ class MessageCipher:
         early: list[Any] = []
         if generation is None:
             headers = [message.header for message in messages if isinstance(message, Message)]
-            if len(messages) == 1 and self._latest.is_stale():
+            # An erasable key needs a majority, which a current ciphertext does not.
+            is_plain = all(header.erasable_key is None for header in headers)
+            if len(messages) == 1 and is_plain and self._latest.is_stale():
                 # The response with the key names the latest generation, which saves asking for it.
                 early = await self._fetch(headers, deadline)
             if early and not isinstance(early[0], Exception):

@@ -27,9 +27,9 @@ record CacheDirectory(Path path, String user) {
         .map(path -> new CacheDirectory(path, System.getProperty("user.name")));
   }
 
-  /** Creates the directory, or returns false if it belongs in the home of another user. */
+  /** Creates the directory, or returns false if root would write in one of another user. */
   boolean create() throws IOException {
-    if (user.equals(ROOT) && !owners().stream().allMatch(ROOT::equals)) {
+    if (user.equals(ROOT) && !owners().getFirst().equals(ROOT)) {
       return false;
     }
     Files.createDirectories(path);

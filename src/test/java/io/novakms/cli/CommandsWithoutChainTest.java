@@ -148,12 +148,24 @@ class CommandsWithoutChainTest {
   @ValueSource(strings = {"other", "other/.cache", "other/.cache/nova-kms"})
   void rootCreatesNothingInTheHomeOfAnotherUser(String existing) throws IOException {
     Path innermost = Files.createDirectories(home.resolve(existing));
-    giveAway(home.resolve("other"));
+    giveAway(innermost);
     provider.behave();
     shell.with("HOME", home.resolve("other"));
 
     assertThat(run("kv", "get", "key").ok().err()).isEmpty();
     assertThat(innermost).isEmptyDirectory();
+  }
+
+  @Test
+  void rootSavesItsListInItsOwnCacheOnTheVolumeOfAnotherUser() throws IOException {
+    Path cache = Files.createDirectories(home.resolve("volume/cache"));
+    giveAway(cache.getParent());
+    provider.behave();
+    shell.with("XDG_CACHE_HOME", cache);
+
+    run("kv", "get", "key").ok();
+
+    assertThat(cache.resolve("nova-kms")).isNotEmptyDirectory();
   }
 
   @Test

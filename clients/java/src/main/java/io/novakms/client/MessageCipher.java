@@ -97,8 +97,10 @@ final class MessageCipher {
             .filter(row -> isWithin(row, 0, Generations.MAX))
             .mapToInt(row -> Ciphertexts.generation(row.data()));
     // The response with a single row's key names the latest generation, which saves asking for it.
+    // An erasable key needs a majority, which a current ciphertext does not.
+    boolean isPlainRow = rows.size() == 1 && erasableKey(rows.getFirst()).isEmpty();
     Optional<Page> early =
-        chosen.isEmpty() && rows.size() == 1 && latest.isStale()
+        chosen.isEmpty() && isPlainRow && latest.isStale()
             ? Optional.of(fetchOldKeys(rows, minGeneration, end))
             : Optional.empty();
     List<Outcome> reports = early.map(Page::successes).orElse(List.of());

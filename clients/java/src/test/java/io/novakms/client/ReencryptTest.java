@@ -54,6 +54,24 @@ class ReencryptTest {
   }
 
   @Test
+  void currentCiphertextNeedsNoReadOfItsErasableKey() {
+    FakeCluster cluster = new FakeCluster(new FakeKeys(new byte[32], BigInteger.ONE));
+    NovaKms writer = new ClusterKms(cluster, NovaKms.DEADLINE);
+    writer.createErasableKey("ada");
+    byte[] current = writer.withErasableKey("ada").encrypt(DATA);
+    NovaKms probing =
+        new ClusterKms(
+            (request, deadline) -> {
+              assertThat(request.body().map(body -> body.path("path").asString("")))
+                  .contains(NodeClient.PROBE_PATH);
+              return cluster.ask(request, deadline);
+            },
+            NovaKms.DEADLINE);
+
+    assertThat(probing.withErasableKey("ada").reencrypt(current, NONE)).isEqualTo(current);
+  }
+
+  @Test
   void oldCiphertextTakesOneRequestForEachOfItsKeys() {
     FakeCluster cluster = new FakeCluster(new FakeKeys(new byte[32], BigInteger.ONE));
     List<String> paths = new ArrayList<>();
