@@ -21,7 +21,7 @@ _TOKEN = re.compile(r"[0-9]+\.[A-Za-z0-9_=-]+\.0x[0-9a-fA-F]{130}")
 
 
 class Grant:
-    """The content of a ``grant.json``. It is no secret, because it needs the holder's keys.
+    """The content of a ``grant.json``. It is not secret: using it needs the holder's keys.
 
     Attributes:
         name: The name under which it is audited and revoked.
