@@ -288,9 +288,7 @@ public class AppData {
   }
 
   private DataWriteRequest parseWrite(AuthenticatedRequest<AppCaller> request) {
-    Fields fields = new Fields(request.body());
-    audited(request, fields.key("key"));
-    DataWriteRequest write = DataWriteRequest.of(fields, maxValueBytes);
+    DataWriteRequest write = DataWriteRequest.of(new Fields(request.body()), maxValueBytes);
     if (write.key().startsWith(ErasableKeys.PREFIX)) {
       boolean erases = ErasableKeys.isErased(write.value());
       request.audit().alsoAs(erases ? "erasable_key.erase" : "erasable_key.create");
