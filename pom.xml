@@ -11,7 +11,7 @@
     <relativePath>src/build/pom.xml</relativePath>
   </parent>
   <artifactId>nova-kms</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0</version>
   <packaging>war</packaging>
 
   <name>Nova KMS</name>
@@ -20,7 +20,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
 
     <jakartaee.version>11.0.0</jakartaee.version>
     <microprofile.config.version>3.1.3</microprofile.config.version>

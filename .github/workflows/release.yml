@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v2.0.0. See docs/design/releases.md.
+# Publishes a release for a tag such as v3.0.0. See docs/design/releases.md.
 name: Release
 
 on:

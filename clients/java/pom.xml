@@ -6,7 +6,7 @@
        after it has packaged the node, and sets kms.root to enable the tests against a real node. -->
   <groupId>io.novakms</groupId>
   <artifactId>nova-kms-client</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0</version>
 
   <name>Nova KMS: client</name>
   <description>Keys, values and signatures of a Nova KMS cluster, for apps in Java.</description>
@@ -14,7 +14,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
     <excludedGroups>soak</excludedGroups>
   </properties>
 

@@ -19,7 +19,7 @@
     <dependency>
       <groupId>io.novakms</groupId>
       <artifactId>nova-kms-client</artifactId>
-      <version>2.0.0</version>
+      <version>3.0.0</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

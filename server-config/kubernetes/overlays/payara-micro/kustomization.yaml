@@ -7,4 +7,4 @@ patches:
 # Where the image of docker/Dockerfile.payara-micro is.
 images:
   - name: nova-kms
-    newTag: 2.0.0-payara-micro
+    newTag: 3.0.0-payara-micro

@@ -7,4 +7,4 @@ patches:
 # Where the image of docker/Dockerfile.wildfly is.
 images:
   - name: nova-kms
-    newTag: 2.0.0-wildfly
+    newTag: 3.0.0-wildfly
