@@ -8,7 +8,7 @@ import io.novakms.grant.Grant;
 import io.novakms.grant.GrantToken;
 import io.novakms.grant.Rights;
 import io.novakms.keys.Grants;
-import io.novakms.keys.KeyGuard;
+import io.novakms.http.api.KeyGuard;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;

@@ -1,6 +1,6 @@
 package io.novakms.bench;
 
-import io.novakms.keys.KeyGuard;
+import io.novakms.http.api.KeyGuard;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.secret.VerifiedSecret;
@@ -20,32 +20,6 @@ final class UsagePart implements Part {
   private static final int BATCH = 100;
   private static final double TARGET = 1.03;
 
-  /** Checks the locks as the node does, and notes nothing. */
-  private record WithoutNotes(KeyGuard real) implements KeyGuard {
-    @Override
-    public void check(VerifiedSecret secret, KeyUse use) {
-      real.check(secret, use);
-    }
-
-    @Override
-    public void checkDefault(VerifiedSecret secret, AppId app) {
-      real.checkDefault(secret, app);
-    }
-
-    @Override
-    public void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key) {
-      real.checkDefaultPublicKey(secret, key);
-    }
-
-    @Override
-    public void note(KeyUse use) {}
-
-    @Override
-    public void notePublicKey(KeyUse key, boolean isDefault) {}
-
-    @Override
-    public void noteSecret(AppId app, String name) {}
-  }
 
   @Override
   public String name() {
@@ -67,7 +41,7 @@ final class UsagePart implements Part {
       SigningStage stage, Report report, String what, String route, IntFunction<JsonNode> bodies) {
     KeyGuard guard = stage.node().graph.bean(KeyGuard.class);
     NodeEntry noting = stage.entry(guard);
-    NodeEntry silent = stage.entry(new WithoutNotes(guard));
+    NodeEntry silent = stage.entry(guard.withoutNotes());
     Pairs times =
         Pairs.measure(
             n -> stage.micros(noting, route, bodies.apply(n)),

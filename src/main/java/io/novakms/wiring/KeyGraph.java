@@ -2,16 +2,13 @@ package io.novakms.wiring;
 
 import io.novakms.keys.DisplacedLocks;
 import io.novakms.keys.Grants;
-import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.KeyMembers;
 import io.novakms.keys.KeyRecords;
-import io.novakms.keys.KeyUse;
 import io.novakms.keys.LockFence;
 import io.novakms.keys.apps.AppIdUpkeep;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.keys.apps.FirstRotation;
-import io.novakms.model.AppId;
 import io.novakms.model.Reason;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerHealthMonitor;
@@ -29,59 +26,23 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/** The parts of a node that keep the key records, and check each use of a key against them. */
+/** The parts of a node that keep the key records: locks, grants, app ids and notes of use. */
 @NodeScoped
 final class KeyGraph {
   @Produces @Singleton final KeyLocks locks;
-  @Produces @Singleton final KeyGuard guard;
   @Produces @Singleton final Grants grants;
   @Produces @Singleton final AppIds appIds;
+  @Produces @Singleton final FirstRotation rotation;
+  @Produces @Singleton final UseNotes notes;
   final KeyRecords records;
   final KeyMembers members;
-  final UseNotes notes;
   private final DisplacedLocks displaced;
   private final AppIdUpkeep upkeep;
-  private final FirstRotation rotation;
   private final boolean isDevelopment;
   final LockFence fence;
   private final LocalGraph node;
   private final PeerHealthMonitor health;
   private final SnapshotPull pull;
-
-  private record Guard(KeyLocks locks, FirstRotation rotation, UseNotes notes) implements KeyGuard {
-    @Override
-    public void check(VerifiedSecret secret, KeyUse use) {
-      locks.check(secret, use);
-    }
-
-    @Override
-    public void checkDefault(VerifiedSecret secret, AppId app) {
-      rotation.checkDefault(secret, app);
-    }
-
-    @Override
-    public void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key) {
-      locks.checkDefaultPublicKey(secret, key);
-    }
-
-    @Override
-    public void note(KeyUse use) {
-      notes.used(use.app(), UsedName.of(use));
-    }
-
-    @Override
-    public void notePublicKey(KeyUse key, boolean isDefault) {
-      notes.used(key.app(), UsedName.of(key).as(UsedName.Kind.PUBLIC_KEY));
-      if (isDefault) {
-        notes.usedGeneration(key.app(), key.generation());
-      }
-    }
-
-    @Override
-    public void noteSecret(AppId app, String name) {
-      notes.used(app, UsedName.secret(name));
-    }
-  }
 
   @Inject
   KeyGraph(
@@ -127,7 +88,6 @@ final class KeyGraph {
         new FirstRotation(
             records, registry.chain::lastApp, storage.store, node.scheduler, access.audit::write);
     this.isDevelopment = node.world.isDevelopment();
-    this.guard = new Guard(locks, rotation, notes);
     fence.follow(locks);
   }
 

@@ -29,7 +29,7 @@ import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.warmup.OwnRequests;
 import io.novakms.http.warmup.ScratchEntries;
 import io.novakms.keys.Grants;
-import io.novakms.keys.KeyGuard;
+import io.novakms.http.api.KeyGuard;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.node.Gate;

@@ -4,7 +4,7 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.keys.KeyGuard;
+import io.novakms.http.api.KeyGuard;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;

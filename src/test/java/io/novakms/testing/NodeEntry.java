@@ -19,7 +19,7 @@ import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.keys.Grants;
-import io.novakms.keys.KeyGuard;
+import io.novakms.http.api.KeyGuard;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerHttp;

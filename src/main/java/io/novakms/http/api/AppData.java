@@ -11,7 +11,6 @@ import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
-import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyUse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;

@@ -12,7 +12,6 @@ import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
-import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyUse;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
@@ -107,15 +106,13 @@ public class KeyOperations {
     Target target = Target.path(asked.path());
     KeyScope scope = KeyScope.ofDerivedKey(request, target, policies);
     KeyUse use = scope.use(asked);
-    KeyGuard guardOfUse = use.isProbe() ? KeyGuard.NONE : guard;
-    scope.checkDefault(guardOfUse);
-    guardOfUse.check(request.secret(), use);
+    guard.check(scope, use);
     images.accept(request);
     scope.policy().ifPresent(policy -> enforce(policy, request.caller()));
     request.reserveTexts(asked.length());
     request.work().add(Unit.BYTE, asked.hashedBytes());
     byte[] key = scope.derive(asked);
-    guardOfUse.note(use);
+    guard.note(use);
     return scope.echoedIn(response.apply(key));
   }
 
@@ -129,10 +126,10 @@ public class KeyOperations {
 
   /** As {@link #publicKey}, but a name that an admin tries out does not enter the app's list. */
   JsonNode publicKeyForAdmin(AuthenticatedRequest<AppCaller> request) {
-    return publicKey(request, KeyGuard.NONE);
+    return publicKey(request, guard.withoutNotes());
   }
 
-  private JsonNode publicKey(AuthenticatedRequest<AppCaller> request, KeyGuard noting) {
+  private JsonNode publicKey(AuthenticatedRequest<AppCaller> request, KeyGuard keyGuard) {
     AppId app = request.caller().appId();
     Fields fields = new Fields(request.body());
     PublicKeyRequest asked = PublicKeyRequest.of(fields);
@@ -141,16 +138,13 @@ public class KeyOperations {
     request.require(Right.Kind.SIGN, asked.key());
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     KeyUse use = scope.use(asked.algorithm(), asked.key());
-    scope.checkDefault(guard);
-    if (scope.isDefault()) {
-      guard.checkDefaultPublicKey(request.secret(), use);
-    }
+    keyGuard.checkPublicKey(scope, use);
     PublicKeyResponse publicKey;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       publicKey = PublicKeyResponse.of(app, asked, key);
     }
     reserveIfLong(request, publicKey.publicKey());
-    noting.notePublicKey(use, scope.isDefault());
+    keyGuard.notePublicKey(scope, use);
     ObjectNode response = scope.echoedIn(publicKey);
     if (scope.policy().isPresent()) {
       request.reserveTexts(Policy.MAX_BYTES);
@@ -201,8 +195,7 @@ public class KeyOperations {
     request.audit().action("sign." + asked.kind().word());
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     KeyUse use = scope.use(asked.algorithm(), asked.key());
-    scope.checkDefault(guard);
-    guard.check(request.secret(), use);
+    guard.check(scope, use);
     images.accept(request);
     Signable signable = asked.signable(request.work());
     SignResponse signed;

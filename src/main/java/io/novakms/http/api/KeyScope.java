@@ -8,7 +8,6 @@ import io.novakms.crypto.SigningKey;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
-import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -125,12 +124,6 @@ record KeyScope(
     return new KeyUse(app, name, "", Optional.of(algorithm), policy.map(Policy::hash), generation);
   }
 
-  /** Lets {@code guard} refuse a generation that the caller did not choose. */
-  void checkDefault(KeyGuard guard) {
-    if (isDefault) {
-      guard.checkDefault(secret, app);
-    }
-  }
 
   byte[] derive(DeriveRequest asked) {
     KeyDerivation keys = secret.keys(generation);

@@ -11,7 +11,7 @@ import io.novakms.http.api.KeyOperations;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.keys.KeyGuard;
+import io.novakms.http.api.KeyGuard;
 import io.novakms.node.Gate;
 import io.novakms.peer.PeerCache;
 import io.novakms.quorum.CatchUp;

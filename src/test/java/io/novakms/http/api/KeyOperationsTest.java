@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.http.guard.RequestGuard.Handler;
-import io.novakms.keys.KeyGuard;
 import io.novakms.registry.AppCaller;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.GuardedNode;

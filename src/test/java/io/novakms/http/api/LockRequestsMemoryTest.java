@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.RequestGuard.Handler;
-import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyLocks;
 import io.novakms.registry.AppCaller;
 import io.novakms.testing.GuardedNode;
