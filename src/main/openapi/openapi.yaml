@@ -3591,7 +3591,11 @@ components:
         latest_generation:
           description: The latest generation of the master secret.
           $ref: "#/components/schemas/Generation"
-        listed: {description: "After a revocation, whether `keys/list` shows its name.", type: boolean}
+        listed:
+          description: >-
+            After the revocation of one name, whether `keys/list` shows it. Absent if the list lacks
+            the name but is incomplete.
+          type: boolean
         revoked: {description: Absent if there are none., $ref: "#/components/schemas/Revocations"}
         pending:
           description: After a change, the members that have not confirmed it. It is stored anyway.

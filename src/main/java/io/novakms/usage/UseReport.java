@@ -23,4 +23,15 @@ public record UseReport(
   public AppUse of(AppId app) {
     return apps.getOrDefault(app, new AppUse());
   }
+
+/** Returns whether {@code app} has issued a grant called {@code name}; empty if that is unknown. */
+public Optional<Boolean> hasGrant(AppId app, String name) {
+  AppUse use = of(app);
+  if (use.names.keySet().stream().anyMatch(used -> used.kind().isGrant() && used.name().equals(name))) {
+    return Optional.of(true);
+  }
+  boolean hasNoGap = completeSinceMs().filter(ms -> ms <= coverage.get().sinceMs()).isPresent();
+  boolean isCut = use.cuts.containsKey(UsedName.Kind.ISSUED_GRANT);
+  return hasNoGap && !isCut ? Optional.of(false) : Optional.empty();
+}
 }

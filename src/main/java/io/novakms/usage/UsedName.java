@@ -38,6 +38,11 @@ public record UsedName(
       return this == SIGNING || this == DERIVED || this == MESSAGES;
     }
 
+    /** Returns whether a name of this kind is that of a grant. */
+    public boolean isGrant() {
+      return this == GRANT || this == ISSUED_GRANT;
+    }
+
     /** Returns the name in responses. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);

@@ -1,4 +1,6 @@
 package io.novakms.http;
+import io.novakms.usage.UseNotes;
+import io.novakms.usage.UsedName;
 
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
@@ -151,6 +153,20 @@ class GrantRoutesTest extends ServedGrants {
     assertRefused(probe(revoked), 403, "grant_ended", "revoked");
     assertOk(probe(other));
     assertOk(probe(holder("inspect")));
+  }
+
+  @Test
+  void revocationSaysThatANameIsAbsentOnlyIfTheListIsComplete() {
+    holder("inspect");
+    assertThat(listed("job")).isEqualTo("true");
+    assertThat(listed("typo")).isEqualTo("false");
+    assertThat(listed("*")).isEmpty();
+
+    UseNotes notes = node.graph.bean(UseNotes.class);
+    IntStream.range(0, 2_000).forEach(i -> notes.used(APP, UsedName.grant("g" + i, false)));
+
+    assertThat(listed("job")).isEqualTo("true");
+    assertThat(listed("g1999")).isEmpty();
   }
 
   @Test
@@ -391,5 +407,9 @@ class GrantRoutesTest extends ServedGrants {
     assertOk(probe(other));
     assertOk(probe(app));
     assertThat(node.limits.known().contains(other.wallet())).isFalse();
+  }
+
+private String listed(String name) {
+    return app.call("POST", REVOKE, object().put("name", name)).path("listed").asString("");
   }
 }

@@ -1,4 +1,5 @@
 package io.novakms.http.api;
+import io.novakms.keys.Revocations;
 
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.KeyDerivation;
@@ -105,31 +106,33 @@ public class KeyListing {
     return response;
   }
 
-  /** Returns {@code revoke}, whose response then shows a name that may be misspelled. */
+  /**
+   * Returns {@code revoke}, whose response then says in {@code listed} whether a grant has the
+   * revoked name. The field is absent if that is unknown, or if all grants were revoked.
+   */
   Handler<AppCaller> checkingName(Handler<AppCaller> revoke) {
     return request -> {
       ObjectNode response = (ObjectNode) revoke.answer(request);
       String name = new Fields(request.body()).text("name");
       AppId app = request.caller().appId();
-      return response.put(
-          "listed",
-          poll.of(request.secret(), app).of(app).lastUseOfNames().keySet().stream()
-              .anyMatch(used -> isGrant(used) && used.name().equals(name)));
+      if (!name.equals(Revocations.ALL)) {
+        poll.of(request.secret(), app)
+            .hasGrant(app, name)
+            .ifPresent(isListed -> response.put("listed", isListed));
+      }
+      return response;
     };
   }
 
   private static void addGrants(ArrayNode rows, Map<UsedName, Instant> used) {
     used.keySet().stream()
-        .filter(KeyListing::isGrant)
+        .filter(name -> name.kind().isGrant())
         .map(name -> name.as(Kind.GRANT))
         .distinct()
         .sorted(ORDER)
         .forEach(grant -> putLastUse(rows.addObject().put("name", grant.name()), used.get(grant)));
   }
 
-  private static boolean isGrant(UsedName name) {
-    return name.kind() == Kind.GRANT || name.kind() == Kind.ISSUED_GRANT;
-  }
 
   /** Another member may already have served a generation that this node has not seen. */
   private static void addGenerations(ObjectNode response, AppUse use, int latest) {
@@ -160,7 +163,7 @@ public class KeyListing {
       ArrayNode rows) {
     void addKeys() {
       used.keySet().stream()
-          .filter(name -> name.kind() != Kind.SECRET && !isGrant(name))
+          .filter(name -> name.kind() != Kind.SECRET && !name.kind().isGrant())
           .map(name -> name.kind() == Kind.PUBLIC_KEY ? name.as(Kind.SIGNING) : name)
           .distinct()
           .sorted(ORDER)
