@@ -1,9 +1,6 @@
 package io.novakms.bench;
 
 import io.novakms.http.api.KeyGuard;
-import io.novakms.keys.KeyUse;
-import io.novakms.model.AppId;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.testing.NodeEntry;
 import java.util.function.IntFunction;
 import tools.jackson.databind.JsonNode;
@@ -19,7 +16,6 @@ import tools.jackson.databind.node.ObjectNode;
 final class UsagePart implements Part {
   private static final int BATCH = 100;
   private static final double TARGET = 1.03;
-
 
   @Override
   public String name() {

@@ -8,7 +8,6 @@ import java.util.List;
 /** All rights of one grant. Whatever they do not cover is refused. */
 public record Rights(List<Right> all) {
   private static final int MAX_RIGHTS = 64;
-  private static final String ADMINS = "nova-kms/admins";
 
   /**
    * Reads rights as people write them.
@@ -37,7 +36,7 @@ public record Rights(List<Right> all) {
     if (key.startsWith(SecretName.KEY_PREFIX)) {
       return new Right(Kind.SECRET, key.substring(SecretName.KEY_PREFIX.length()), false);
     }
-    return key.equals(ADMINS)
+    return key.equals(AdminList.KEY)
         ? new Right(Kind.INSPECT, "", false)
         : new Right(Kind.READ, key, false);
   }
@@ -54,7 +53,7 @@ public record Rights(List<Right> all) {
 
   /** Returns whether {@code read} or {@code secret} covers {@code key}, so that lists show it. */
   public boolean list(String key) {
-    return !key.equals(ADMINS) && cover(toRead(key));
+    return !key.equals(AdminList.KEY) && cover(toRead(key));
   }
 
   /** Returns the beginnings of the keys that a list with {@code prefix} may show. */

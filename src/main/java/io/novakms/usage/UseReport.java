@@ -24,14 +24,17 @@ public record UseReport(
     return apps.getOrDefault(app, new AppUse());
   }
 
-/** Returns whether {@code app} has issued a grant called {@code name}; empty if that is unknown. */
-public Optional<Boolean> hasGrant(AppId app, String name) {
-  AppUse use = of(app);
-  if (use.names.keySet().stream().anyMatch(used -> used.kind().isGrant() && used.name().equals(name))) {
-    return Optional.of(true);
+  /**
+   * Returns whether {@code app} has issued a grant called {@code name}; empty if that is unknown.
+   */
+  public Optional<Boolean> hasGrant(AppId app, String name) {
+    AppUse use = of(app);
+    if (use.names.keySet().stream()
+        .anyMatch(used -> used.kind().isGrant() && used.name().equals(name))) {
+      return Optional.of(true);
+    }
+    boolean hasNoGap = completeSinceMs().filter(ms -> ms <= coverage.get().sinceMs()).isPresent();
+    boolean isCut = use.cuts.containsKey(UsedName.Kind.ISSUED_GRANT);
+    return hasNoGap && !isCut ? Optional.of(false) : Optional.empty();
   }
-  boolean hasNoGap = completeSinceMs().filter(ms -> ms <= coverage.get().sinceMs()).isPresent();
-  boolean isCut = use.cuts.containsKey(UsedName.Kind.ISSUED_GRANT);
-  return hasNoGap && !isCut ? Optional.of(false) : Optional.empty();
-}
 }

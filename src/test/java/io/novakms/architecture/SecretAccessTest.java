@@ -74,7 +74,7 @@ class SecretAccessTest {
             "http.api.GrantRequests",
             "http.api.HealthResource",
             "http.api.KeyGuard",
-"http.api.KeyListing",
+            "http.api.KeyListing",
             "http.api.KeyLists",
             "http.api.KeyOperations",
             "http.api.KeyScope",

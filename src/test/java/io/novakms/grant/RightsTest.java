@@ -3,7 +3,6 @@ package io.novakms.grant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.novakms.auth.AdminList;
 import io.novakms.crypto.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,9 +9,9 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.attestation.EnclaveKey;
-import io.novakms.auth.AdminList;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Hpke;
+import io.novakms.grant.AdminList;
 import io.novakms.handover.HybridOffer;
 import io.novakms.http.message.RequestId;
 import io.novakms.message.MasterSecretRequest;

@@ -1,6 +1,4 @@
 package io.novakms.http;
-import io.novakms.usage.UseNotes;
-import io.novakms.usage.UsedName;
 
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
@@ -19,6 +17,8 @@ import io.novakms.model.AppId;
 import io.novakms.tee.Tee;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
+import io.novakms.usage.UseNotes;
+import io.novakms.usage.UsedName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
@@ -409,7 +409,7 @@ class GrantRoutesTest extends ServedGrants {
     assertThat(node.limits.known().contains(other.wallet())).isFalse();
   }
 
-private String listed(String name) {
+  private String listed(String name) {
     return app.call("POST", REVOKE, object().put("name", name)).path("listed").asString("");
   }
 }

@@ -169,7 +169,7 @@ public final class GuardedNode {
             "x-wallet-timestamp",
             now),
         envelope,
-        sent -> personGuard.answerAppAdmin(sent, "test", APP, (secret, wallet) -> {}, handler));
+        sent -> personGuard.answerAppAdmin(sent, "test", APP, (_, _, _) -> {}, handler));
   }
 
   private String nonce() {

@@ -1,12 +1,13 @@
 package io.novakms.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.novakms.model.AppId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** A name is reported as absent only if no use can be missing. */

@@ -1,6 +1,5 @@
 package io.novakms.cli.app;
 
-import io.novakms.auth.AdminList;
 import io.novakms.caller.CallException;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
@@ -8,6 +7,7 @@ import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.WalletOptions;
+import io.novakms.grant.AdminList;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;

@@ -61,7 +61,9 @@ public final class GrantRevokeCommand extends ManagerSubcommand {
     if (!report.json().has("listed")) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,
-          ("'" + name + "' is now revoked, but 'nova-kms key list' is incomplete, so the name cannot")
+          ("'"
+                  + name
+                  + "' is now revoked, but 'nova-kms key list' is incomplete, so the name cannot")
               + " be checked. If it is misspelled, the grant that you meant still works. Otherwise"
               + " add --unused");
     }

@@ -1,9 +1,9 @@
 package io.novakms.http.api;
 
-import io.novakms.auth.AdminList;
 import io.novakms.auth.NotAdminException;
 import io.novakms.config.LiveSettings;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.AdminList;
 import io.novakms.keys.Manager;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.model.AppId;

@@ -1,10 +1,10 @@
 package io.novakms.http.api;
 
 import io.novakms.audit.AuditEvent.Target;
-import io.novakms.auth.AdminList;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.AdminList;
 import io.novakms.grant.Right;
 import io.novakms.grant.Rights;
 import io.novakms.http.guard.AuthenticatedRequest;

@@ -62,35 +62,35 @@ public class AppsResource {
   @POST
   @Path("secrets/set")
   public Response setSecret(@Context HttpServletRequest request, @PathParam("app") String app) {
-    return answer(request, app, "secret.set", secrets::set);
+    return answerAdmin(request, app, "secret.set", secrets::set);
   }
 
   /** Stores several secrets. Each succeeds or fails on its own. */
   @POST
   @Path("secrets/batch")
   public Response setSecrets(@Context HttpServletRequest request, @PathParam("app") String app) {
-    return answer(request, app, "batch", secrets::setAll);
+    return answerAdmin(request, app, "batch", secrets::setAll);
   }
 
   /** Deletes a secret. */
   @POST
   @Path("secrets/delete")
   public Response deleteSecret(@Context HttpServletRequest request, @PathParam("app") String app) {
-    return answer(request, app, "secret.delete", secrets::delete);
+    return answerAdmin(request, app, "secret.delete", secrets::delete);
   }
 
   /** Lists the names and versions of the secrets. */
   @POST
   @Path("secrets/list")
   public Response listSecrets(@Context HttpServletRequest request, @PathParam("app") String app) {
-    return answer(request, app, "secret.list", secrets::list);
+    return answerAdmin(request, app, "secret.list", secrets::list);
   }
 
   /** Returns the public half of one of the app's signing keys. */
   @POST
   @Path("public-key")
   public Response publicKey(@Context HttpServletRequest request, @PathParam("app") String app) {
-    return answer(request, app, "public_key", keys::publicKeyForAdmin);
+    return answerAdmin(request, app, "public_key", keys::publicKeyForAdmin);
   }
 
   /** Lists the app's keys and secrets, with their state and last use. */
@@ -146,35 +146,29 @@ public class AppsResource {
   @POST
   @Path("channel")
   public Response openChannel(@Context HttpServletRequest request, @PathParam("app") String id) {
-    AppId app = app(id);
-    return guard.openChannel(
-        request, app, (secret, wallet) -> admins.requireManager(secret, app, wallet));
+    return guard.openChannel(request, app(id), admins::requireManager);
   }
 
-  private Response answer(
+  private Response answerAdmin(
       HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
-    AppId app = app(id);
-    return request.getHeader(GrantToken.HEADER) != null
-        ? answerHolder(request, app, action, handler)
-        : guard.answerAppAdmin(
-            request, action, app, (secret, wallet) -> admins.require(secret, app, wallet), handler);
+    return answer(request, app(id), action, admins::require, handler);
   }
 
   private Response answerManager(
       HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
-    AppId app = app(id);
-    return request.getHeader(GrantToken.HEADER) != null
-        ? answerHolder(request, app, action, handler)
-        : guard.answerAppAdmin(
-            request,
-            action,
-            app,
-            (secret, wallet) -> admins.requireManager(secret, app, wallet),
-            handler);
+    return answer(request, app(id), action, admins::requireManager, handler);
   }
 
-  private Response answerHolder(
-      HttpServletRequest request, AppId app, String action, Handler<AppCaller> handler) {
+  /** Answers the holder of a grant, or else a person whom {@code permission} admits. */
+  private Response answer(
+      HttpServletRequest request,
+      AppId app,
+      String action,
+      PersonGuard.Permission permission,
+      Handler<AppCaller> handler) {
+    if (request.getHeader(GrantToken.HEADER) == null) {
+      return guard.answerAppAdmin(request, action, app, permission, handler);
+    }
     Handler<AppCaller> ofApp =
         holder -> {
           if (holder.grant().filter(grant -> grant.app().equals(app)).isEmpty()) {

@@ -1,14 +1,14 @@
 package io.novakms.http.api;
-import io.novakms.model.AppId;
-import jakarta.enterprise.context.Dependent;
-import io.novakms.keys.apps.FirstRotation;
-import jakarta.inject.Inject;
+
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.KeyUse;
-import java.util.Optional;
+import io.novakms.keys.apps.FirstRotation;
+import io.novakms.model.AppId;
 import io.novakms.usage.UseNotes;
 import io.novakms.usage.UsedName;
-
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.util.Optional;
 
 /**
  * Checks each use of a key against the app's locks and the rules for generations, and notes the use

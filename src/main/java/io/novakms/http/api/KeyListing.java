@@ -1,5 +1,4 @@
 package io.novakms.http.api;
-import io.novakms.keys.Revocations;
 
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.KeyDerivation;
@@ -12,6 +11,7 @@ import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.http.message.Fields;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.KeyLocks;
+import io.novakms.keys.Revocations;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
 import io.novakms.model.Wallet;
@@ -132,7 +132,6 @@ public class KeyListing {
         .sorted(ORDER)
         .forEach(grant -> putLastUse(rows.addObject().put("name", grant.name()), used.get(grant)));
   }
-
 
   /** Another member may already have served a generation that this node has not seen. */
   private static void addGenerations(ObjectNode response, AppUse use, int latest) {

@@ -124,7 +124,6 @@ record KeyScope(
     return new KeyUse(app, name, "", Optional.of(algorithm), policy.map(Policy::hash), generation);
   }
 
-
   byte[] derive(DeriveRequest asked) {
     KeyDerivation keys = secret.keys(generation);
     return policy.isPresent()

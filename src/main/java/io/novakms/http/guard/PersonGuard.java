@@ -44,7 +44,6 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
@@ -87,6 +86,13 @@ public class PersonGuard {
     public String toString() {
       return "OperatorRequest[body hidden]";
     }
+  }
+
+  /** Decides which people may act for an app. */
+  @FunctionalInterface
+  public interface Permission {
+    /** Throws a {@link KmsException} unless {@code wallet} is known to have the permission. */
+    void require(VerifiedSecret secret, AppId app, Wallet wallet);
   }
 
   /** A request whose signer has permission, with the plaintext of its body. */
@@ -153,31 +159,29 @@ public class PersonGuard {
   /**
    * Answers an admin of {@code app} while the gate is open.
    *
-   * @param requireAdmin throws a {@link KmsException} unless the wallet is known to be an admin
    * @param handler sees the admin as a caller of the app, and must limit what the admin can reach
    */
   public Response answerAppAdmin(
       HttpServletRequest received,
       String action,
       AppId app,
-      BiConsumer<VerifiedSecret, Wallet> requireAdmin,
+      Permission permission,
       RequestGuard.Handler<AppCaller> handler) {
     return defer(
         received,
         AcceptedForms.ENVELOPE_OR_CHANNEL,
         action,
-        steps -> answerAtOpenGate(steps, app, requireAdmin, handler));
+        steps -> answerAtOpenGate(steps, app, permission, handler));
   }
 
   /** Answers the request of an admin of {@code app} to open a channel. */
-  public Response openChannel(
-      HttpServletRequest received, AppId app, BiConsumer<VerifiedSecret, Wallet> requireAdmin) {
+  public Response openChannel(HttpServletRequest received, AppId app, Permission permission) {
     ChannelOpening handler = new ChannelOpening(parts.channels());
     return defer(
         received,
         AcceptedForms.OPENING,
         ChannelOpening.ACTION,
-        steps -> answerAtOpenGate(steps, app, requireAdmin, handler));
+        steps -> answerAtOpenGate(steps, app, permission, handler));
   }
 
   /** Every request of an admin may wait, because its permission is read consistently. */
@@ -200,16 +204,13 @@ public class PersonGuard {
   }
 
   private Response answerAtOpenGate(
-      GuardSteps steps,
-      AppId app,
-      BiConsumer<VerifiedSecret, Wallet> requireAdmin,
-      RequestGuard.Handler<AppCaller> handler) {
+      GuardSteps steps, AppId app, Permission permission, RequestGuard.Handler<AppCaller> handler) {
     try (GatePermit permit = steps.get(GATE, gate::enter)) {
       permit.requireChain("requests of an app's admins");
       return answer(
           steps,
           Optional.of(app),
-          proof -> admit(requireAdmin, permit.secret(), proof),
+          proof -> admit(permission, permit.secret(), app, proof),
           opened -> audited(handler, asApp(opened, app, permit)));
     } catch (SignedRefusal e) {
       steps.audit().refused(e);
@@ -288,8 +289,7 @@ public class PersonGuard {
    * not happen, and a front could obtain this one with an altered copy of a request that it
    * delivered.
    */
-  private void admit(
-      BiConsumer<VerifiedSecret, Wallet> requireAdmin, VerifiedSecret secret, Proof proof) {
+  private void admit(Permission permission, VerifiedSecret secret, AppId app, Proof proof) {
     if (!adminChecks.tryAcquire(MAX_WAIT_FOR_CHECK)) {
       throw new BusyException(
           "too many permission checks at this node are waiting for other members, so this request"
@@ -297,7 +297,7 @@ public class PersonGuard {
           Duration.ofSeconds(1));
     }
     try {
-      requireAdmin.accept(secret, proof.wallet());
+      permission.require(secret, app, proof.wallet());
     } catch (NotAdminException e) {
       throw new SignedRefusal(e, parts.signer().notAdmin(proof));
     } finally {

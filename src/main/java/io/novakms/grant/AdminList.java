@@ -1,4 +1,4 @@
-package io.novakms.auth;
+package io.novakms.grant;
 
 import io.novakms.config.TextFile;
 import io.novakms.config.TypedAddress;
