@@ -92,6 +92,6 @@ public final class AttestedCallers {
   }
 
   private static KmsException refusal(String message) {
-    return new KmsException(Kind.FORBIDDEN, REQUIRED, message, null);
+    return new KmsException(Kind.FORBIDDEN, REQUIRED, message);
   }
 }

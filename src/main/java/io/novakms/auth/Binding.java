@@ -164,6 +164,6 @@ public record Binding(String method, String route, String request, Optional<Gran
   }
 
   private static KmsException malformed(String why) {
-    return new KmsException(Kind.BAD_REQUEST, "'bound' " + why);
+    return KmsException.badRequest("'bound' " + why);
   }
 }

@@ -11,7 +11,6 @@ import io.novakms.grant.Grant;
 import io.novakms.grant.GrantToken;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
@@ -56,8 +55,7 @@ final class GrantTokens {
     String unsigned =
         grant.app() + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
     if (unsigned.length() + SIGNATURE_CHARS > GrantToken.MAX_CHARS) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "the rights are too long for one grant, which holds about 2,300 bytes of them: use"
               + " prefixes, as in read:orders/*");
     }

@@ -83,8 +83,7 @@ public final class KeyLocks {
           KEY_DISABLED,
           ("this key was disabled by " + lock.by() + " at " + time(lock))
               + ": that wallet, the app's owner or an operator can lift the lock with 'nova-kms"
-              + " key enable'",
-          null);
+              + " key enable'");
     }
     requireMinimum(locks, use, "");
   }
@@ -110,8 +109,7 @@ public final class KeyLocks {
               + (lock.generation() + ", which " + lock.by() + " set at " + time(lock))
               + (": use generation " + lock.generation() + " or later, which has other keys and")
               + " addresses, or have the minimum lowered with 'nova-kms key min-generation'"
-              + otherRemedy,
-          null);
+              + otherRemedy);
     }
   }
 
@@ -239,10 +237,7 @@ public final class KeyLocks {
     Optional<Refusal> obstacle = obstacle(secret);
     if (obstacle.isPresent()) {
       throw new KmsException(
-          Kind.CONFLICT,
-          obstacle.get().code(),
-          obstacle.get().why() + ". Nothing was changed",
-          null);
+          Kind.CONFLICT, obstacle.get().code(), obstacle.get().why() + ". Nothing was changed");
     }
     return change(secret, app, manager, change);
   }

@@ -95,8 +95,7 @@ public final class KeyMembers {
         KeyRecords.UPGRADE_PENDING,
         "grants work once every member runs release 3.0.0 or later, and some run another or do not"
             + (" respond" + (others.isEmpty() ? "" : ": " + others))
-            + ". Upgrade, start or remove them. Nothing was changed",
-        null);
+            + ". Upgrade, start or remove them. Nothing was changed");
   }
 
   /** Returns those of {@code wallets} that may be unable to enforce a lock. */

@@ -115,8 +115,7 @@ public final class KeyRecords {
           UPGRADE_PENDING,
           "keys can be managed once every member runs release 2.0.0 or later, and these members"
               + (" run another or do not respond: " + pending)
-              + ". Upgrade, start or remove them. Nothing was changed",
-          null);
+              + ". Upgrade, start or remove them. Nothing was changed");
     }
     registers.update(secret, KeyRecordName.STARTED.key(), sealing(secret, this::startTime));
   }
@@ -194,7 +193,7 @@ public final class KeyRecords {
       return isStarted(secret)
           ? begin(secret, name, sealing(secret, change))
           : CompletableFuture.failedFuture(
-              new KmsException(Kind.CONFLICT, UPGRADE_PENDING, "not started yet", null));
+              new KmsException(Kind.CONFLICT, UPGRADE_PENDING, "not started yet"));
     } catch (KmsException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -66,8 +65,7 @@ public record CallerList(Map<Wallet, Duration> idleTimes, int page, Optional<Boo
     JsonNode page = message.path(PAGE);
     if (!page.isMissingNode()
         && !(page.isInt() && page.intValue(0) >= 0 && page.intValue(0) < MAX_PAGES)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'page' must be a whole number from 0 to " + (MAX_PAGES - 1));
+      throw KmsException.badRequest("'page' must be a whole number from 0 to " + (MAX_PAGES - 1));
     }
     Optional<JsonNode> more = Optional.of(message.path(MORE)).filter(JsonNode::isBoolean);
     return new CallerList(
@@ -92,7 +90,7 @@ public record CallerList(Map<Wallet, Duration> idleTimes, int page, Optional<Boo
   }
 
   private static KmsException malformed() {
-    return new KmsException(
-        Kind.BAD_REQUEST, "'idle_ms' must map at most " + PAGE_SIZE + " wallets to milliseconds");
+    return KmsException.badRequest(
+        "'idle_ms' must map at most " + PAGE_SIZE + " wallets to milliseconds");
   }
 }

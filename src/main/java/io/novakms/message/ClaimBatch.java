@@ -41,8 +41,7 @@ public final class ClaimBatch {
   public static List<ClaimRequest> readRequest(JsonNode body, Wallet caller) {
     JsonNode entries = body.path(CLAIMS);
     if (!hasEntries(entries, MAX_ENTRIES)) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST, "'claims' must have 1 to " + MAX_ENTRIES + " entries");
+      throw KmsException.badRequest("'claims' must have 1 to " + MAX_ENTRIES + " entries");
     }
     try {
       IncarnationView view = ClaimRequest.view(body, caller);

@@ -4,7 +4,6 @@ import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HybridOffer;
 import io.novakms.model.HybridPublicKey;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -53,7 +52,7 @@ public record MasterSecretRequest(
           attestation(body),
           RotationRequest.candidate(body));
     } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'ecdh_pubkey' is not a P-384 public key");
+      throw KmsException.badRequest("'ecdh_pubkey' is not a P-384 public key");
     }
   }
 
@@ -65,8 +64,8 @@ public record MasterSecretRequest(
       HybridPublicKey key = HybridPublicKey.parse(SyncJson.text(body, HYBRID_PUBKEY));
       return Optional.of(new HybridOffer(key, SyncJson.text(body, HYBRID_SIGNATURE)));
     } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'hybrid_pubkey' is not an MLKEM1024-P384 public key in Base64url");
+      throw KmsException.badRequest(
+          "'hybrid_pubkey' is not an MLKEM1024-P384 public key in Base64url");
     }
   }
 

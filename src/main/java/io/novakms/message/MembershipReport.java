@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.quorum.MemoryState;
@@ -34,7 +33,7 @@ public record MembershipReport(
     try {
       return read(request, sender);
     } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "the membership report is malformed");
+      throw KmsException.badRequest("the membership report is malformed");
     }
   }
 

@@ -3,7 +3,6 @@ package io.novakms.message;
 import io.novakms.crypto.LenientJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.store.Change;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,8 +29,8 @@ public record RecordData(JsonNode json) {
    */
   public RecordData {
     if (!json.isObject() || !json.valueStream().allMatch(JsonNode::isArray)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'data' has to be an object with an array of records for each app id");
+      throw KmsException.badRequest(
+          "'data' has to be an object with an array of records for each app id");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.util.List;
@@ -72,8 +71,7 @@ public record RotationRequest(
               .map(wallet -> Wallet.parse(wallet.asString("")))
               .toList());
     } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "a rotation request must have a known 'action', a 'candidate' for hold and confirm, and"
               + " at most "
               + MAX_RECIPIENTS
@@ -87,7 +85,7 @@ public record RotationRequest(
       return Optional.ofNullable(message.get(CANDIDATE))
           .map(hash -> new SecretHash(hash.asString("")));
     } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'candidate' must be a hash of 32 bytes in hex");
+      throw KmsException.badRequest("'candidate' must be a hash of 32 bytes in hex");
     }
   }
 

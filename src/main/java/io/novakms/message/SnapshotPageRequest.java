@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Optional;
@@ -47,7 +46,7 @@ public record SnapshotPageRequest(
       return Optional.empty();
     }
     if (!limit.isIntegralNumber() || !limit.canConvertToInt() || limit.intValue(0) < 1) {
-      throw new KmsException(Kind.BAD_REQUEST, "'limit' has to be a whole number, 1 or more");
+      throw KmsException.badRequest("'limit' has to be a whole number, 1 or more");
     }
     return Optional.of(limit.intValue(0));
   }

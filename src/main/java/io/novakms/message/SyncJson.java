@@ -56,7 +56,7 @@ public final class SyncJson {
   static String text(JsonNode body, String name) {
     JsonNode value = body.path(name);
     if (!value.isString()) {
-      throw new KmsException(Kind.BAD_REQUEST, "'" + name + "' has to be a string");
+      throw KmsException.badRequest("'" + name + "' has to be a string");
     }
     return value.stringValue(null);
   }

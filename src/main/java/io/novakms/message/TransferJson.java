@@ -29,8 +29,7 @@ public final class TransferJson {
     }
     JsonNode bytes = request.get(MAX_BYTES);
     if (!bytes.isIntegralNumber() || !bytes.canConvertToLong() || bytes.longValue(0) < 1) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST, "'max_bytes' must be a whole number, 1 or more");
+      throw KmsException.badRequest("'max_bytes' must be a whole number, 1 or more");
     }
     return new BatchLimit(own.records(), Math.min(own.weight(), bytes.longValue(0)), own.weigher());
   }

@@ -1,5 +1,7 @@
 package io.novakms.model;
 
+import java.util.function.Supplier;
+
 /**
  * Something that a caller or an operator has to be told. It names a kind, not an HTTP status; the
  * entries translate. The message is meant for the caller: it never holds a secret or the text of a
@@ -59,10 +61,29 @@ public class KmsException extends RuntimeException {
   }
 
   /** An exception of {@code kind} with a more exact {@code code}, such as {@code reserved_path}. */
+  public KmsException(Kind kind, String code, String message) {
+    this(kind, code, message, null);
+  }
+
+  /** An exception with a more exact {@code code}, and a {@code cause} for the log. */
   public KmsException(Kind kind, String code, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;
     this.code = code;
+  }
+
+  /** Returns the refusal of a malformed request. */
+  public static KmsException badRequest(String message) {
+    return new KmsException(Kind.BAD_REQUEST, message);
+  }
+
+  /** Returns the result of {@code parser}. If that rejects its input, the request is malformed. */
+  public static <T> T parse(Supplier<T> parser, String message) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw new KmsException(Kind.BAD_REQUEST, message, e);
+    }
   }
 
   /** What went wrong. */

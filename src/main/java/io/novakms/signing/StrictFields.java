@@ -1,7 +1,6 @@
 package io.novakms.signing;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import java.util.Collection;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -84,6 +83,6 @@ public final class StrictFields {
   /** A refusal that names what stands at {@code path}, which a caller may have made up. */
   public static KmsException refused(String path, String why) {
     String shown = path.length() > SHOWN_CHARS ? path.substring(0, SHOWN_CHARS) + "…" : path;
-    return new KmsException(Kind.BAD_REQUEST, "'" + shown + "' " + why);
+    return KmsException.badRequest("'" + shown + "' " + why);
   }
 }

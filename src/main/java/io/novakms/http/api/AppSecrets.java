@@ -69,8 +69,7 @@ public class AppSecrets {
     List<JsonNode> entries = secrets.isArray() ? secrets.valueStream().toList() : List.of();
     long names = entries.stream().map(AppSecrets::name).distinct().count();
     if (names == 0 || names > MAX_OPERATIONS || names < entries.size()) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'secrets' must be an array of 1 to " + MAX_OPERATIONS + " secrets with different names");
     }
     return entries;

@@ -75,8 +75,7 @@ public class AttestationResource {
     byte[] nonce = fields.bytes("nonce", MOST_BYTES, "the size limit");
     if (nonce.length < LEAST_NONCE_BYTES || nonce.length > MOST_NONCE_BYTES) {
       String range = LEAST_NONCE_BYTES + " to " + MOST_NONCE_BYTES + " bytes";
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'nonce' has to be " + range + ", not " + nonce.length);
+      throw KmsException.badRequest("'nonce' has to be " + range + ", not " + nonce.length);
     }
     return nonce;
   }

@@ -1,10 +1,10 @@
 package io.novakms.http.api;
 
 import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
+import static io.novakms.model.KmsException.badRequest;
 
 import io.novakms.metrics.BatchOperation;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -59,13 +59,13 @@ record BatchRequest(List<Entry> entries) {
   static BatchRequest of(JsonNode body) {
     JsonNode operations = body.path("operations");
     if (!operations.isArray() || operations.isEmpty() || operations.size() > MAX_OPERATIONS) {
-      throw refused("'operations' must be an array of 1 to " + MAX_OPERATIONS + " operations");
+      throw badRequest("'operations' must be an array of 1 to " + MAX_OPERATIONS + " operations");
     }
     List<Entry> entries = new ArrayList<>();
     for (JsonNode entry : operations) {
       BatchOperation operation = BY_WORD.get(entry.path("op").asString(""));
       if (operation == null) {
-        throw refused(
+        throw badRequest(
             position(entries.size())
                 + " must be an object whose 'op' is derive, get, put, delete, public_key, sign or"
                 + " message_key");
@@ -94,7 +94,7 @@ record BatchRequest(List<Entry> entries) {
       if (key != null && ON_STORED_KEYS.contains(entry.operation())) {
         Integer first = firstUse.putIfAbsent(key, i);
         if (first != null && !(isRead(entry) && isRead(entries.get(first)))) {
-          throw refused(
+          throw badRequest(
               position(first)
                   + " and "
                   + position(i)
@@ -114,9 +114,5 @@ record BatchRequest(List<Entry> entries) {
 
   private static String position(int index) {
     return "operations[" + index + "]";
-  }
-
-  private static KmsException refused(String why) {
-    return new KmsException(Kind.BAD_REQUEST, why);
   }
 }

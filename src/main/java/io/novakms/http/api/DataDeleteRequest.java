@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import io.novakms.grant.Grant;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,8 +25,7 @@ record DataDeleteRequest(String key, WriteConcern writeConcern, Preconditions co
     // deletion; the other way round, and with derivations, a field would be missing.
     for (String other : OF_OTHERS) {
       if (fields.has(other)) {
-        throw new KmsException(
-            Kind.BAD_REQUEST,
+        throw KmsException.badRequest(
             "a delete request must not contain '"
                 + other
                 + "', which belongs to a different kind of request");

@@ -26,20 +26,19 @@ public record DeriveRequest(String path, String context, int length) {
    */
   public DeriveRequest {
     if (path.isEmpty()) {
-      throw new KmsException(Kind.BAD_REQUEST, "'path' must not be empty");
+      throw KmsException.badRequest("'path' must not be empty");
     }
     requireBounded("path", path);
     requireBounded("context", context);
     if (length < 1 || length > KeyDerivation.MAX_BYTES) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'length' must be from 1 to " + KeyDerivation.MAX_BYTES + " bytes");
+      throw KmsException.badRequest(
+          "'length' must be from 1 to " + KeyDerivation.MAX_BYTES + " bytes");
     }
     if (KeyDerivation.isReserved(path, context)) {
       throw new KmsException(
           Kind.BAD_REQUEST,
           "reserved_path",
-          "this path is reserved for the nodes' own keys: choose another",
-          null);
+          "this path is reserved for the nodes' own keys: choose another");
     }
   }
 
@@ -65,8 +64,7 @@ public record DeriveRequest(String path, String context, int length) {
     // A char takes a byte at least, so that a huge text is refused before it is encoded.
     if (text.length() > MAX_TEXT_BYTES
         || text.getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'" + name + "' must have at most " + MAX_TEXT_BYTES + " bytes in UTF-8");
     }
   }

@@ -53,7 +53,7 @@ public class IdentityResource {
   public IdentityResponse identity(
       @QueryParam("nonce") String nonce, @QueryParam("after_block") String afterBlock) {
     if (nonce == null || !NONCES.matcher(nonce).matches()) {
-      throw new KmsException(Kind.BAD_REQUEST, "'nonce' has to be 16 to 64 bytes in hex");
+      throw KmsException.badRequest("'nonce' has to be 16 to 64 bytes in hex");
     }
     NodeSnapshot now = observer.snapshot();
     if (now.isOperator()) {
@@ -71,7 +71,7 @@ public class IdentityResource {
   /** Returns the number {@code block}, if this node has read the registry at a later block. */
   private static long passed(String block, NodeSnapshot now) {
     if (!BLOCKS.matcher(block).matches()) {
-      throw new KmsException(Kind.BAD_REQUEST, "'after_block' must be a block number in decimal");
+      throw KmsException.badRequest("'after_block' must be a block number in decimal");
     }
     long number = Long.parseLong(block);
     if (now.members().block().filter(read -> read.number() > number).isEmpty()) {

@@ -1,7 +1,8 @@
 package io.novakms.http.api;
 
+import static io.novakms.model.KmsException.badRequest;
+
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -33,7 +34,7 @@ final class KeyInUri {
     Optional<String> inPath = inPath(request);
     Optional<String> inQuery = inQuery(request, QUERY_NAME);
     if (inPath.isPresent() && inQuery.isPresent()) {
-      throw refused("the key is given both in the path and as ?key=: use only one of them");
+      throw badRequest("the key is given both in the path and as ?key=: use only one of them");
     }
     return inPath.or(() -> inQuery);
   }
@@ -61,7 +62,7 @@ final class KeyInUri {
     return switch (consistent) {
       case "true" -> ReadMode.CONSISTENT;
       case "false" -> ReadMode.LOCAL;
-      default -> throw refused("'consistent' has to be true or false");
+      default -> throw badRequest("'consistent' has to be true or false");
     };
   }
 
@@ -93,7 +94,7 @@ final class KeyInUri {
       String[] parts = parameter.split("=", 2);
       if (decoded(parts[0], true).equals(name)) {
         if (value.isPresent()) {
-          throw refused("?" + name + "= must not occur more than once");
+          throw badRequest("?" + name + "= must not occur more than once");
         }
         value = Optional.of(parts.length == 1 ? "" : decoded(parts[1], true));
       }
@@ -131,14 +132,10 @@ final class KeyInUri {
   }
 
   private static KmsException ambiguous() {
-    return refused("this path is ambiguous: pass the key as ?key=");
+    return badRequest("this path is ambiguous: pass the key as ?key=");
   }
 
   private static KmsException malformed() {
-    return refused("the path and the query must be UTF-8 with percent-encoding");
-  }
-
-  private static KmsException refused(String why) {
-    return new KmsException(Kind.BAD_REQUEST, why);
+    return badRequest("the path and the query must be UTF-8 with percent-encoding");
   }
 }

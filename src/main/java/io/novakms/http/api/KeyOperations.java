@@ -281,7 +281,7 @@ public class KeyOperations {
   private static void requireSender(Wallet from, SigningKey key) {
     if (!key.address().orElseThrow().equals(from)) {
       // Error messages also travel outside the envelope, so the key's address stays out of them.
-      throw new KmsException(Kind.BAD_REQUEST, "'transaction.from' is not this key's address");
+      throw KmsException.badRequest("'transaction.from' is not this key's address");
     }
   }
 }

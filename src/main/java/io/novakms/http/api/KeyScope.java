@@ -91,8 +91,7 @@ record KeyScope(
               + field
               + "' must be at most "
               + secret.generation()
-              + ", the latest generation of this node's master secret",
-          null);
+              + ", the latest generation of this node's master secret");
     }
   }
 
@@ -100,16 +99,15 @@ record KeyScope(
   private static void refuseOtherCase(String member) {
     for (String name : List.of("policy", "generation")) {
       if (member.equalsIgnoreCase(name) && !member.equals(name)) {
-        throw new KmsException(
-            Kind.BAD_REQUEST, "'" + member + "' must be spelled '" + name + "', in lower case");
+        throw KmsException.badRequest(
+            "'" + member + "' must be spelled '" + name + "', in lower case");
       }
     }
   }
 
   private KeyScope withoutRules() {
     if (policy.isPresent() && !policy.get().rules().isEmpty()) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'policy.allow' applies only to secp256k1 signing keys: use only 'callers' here");
     }
     return this;

@@ -79,8 +79,8 @@ public class LockRequests {
   JsonNode disable(AuthenticatedRequest<AppCaller> request) {
     String name = name(request);
     if (name.equals(KeyUse.PROBE_PATH)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, KeyUse.PROBE_PATH + " is the clients' probe, and cannot be disabled");
+      throw KmsException.badRequest(
+          KeyUse.PROBE_PATH + " is the clients' probe, and cannot be disabled");
     }
     reserve(request);
     // A mistyped id must not look like a stopped key.
@@ -99,7 +99,7 @@ public class LockRequests {
 
   JsonNode setMinimum(AuthenticatedRequest<AppCaller> request) {
     if (!request.body().has("generation")) {
-      throw new KmsException(Kind.BAD_REQUEST, "'generation' is missing: 0 lifts the minimum");
+      throw KmsException.badRequest("'generation' is missing: 0 lifts the minimum");
     }
     int generation = KeyScope.generation(request, "generation");
     Lifting lifting = lifting(request);
@@ -121,7 +121,7 @@ public class LockRequests {
     Fields fields = new Fields(request.body());
     Lifting lifting = lifting(request);
     if (fields.has("by") == lifting.others()) {
-      throw new KmsException(Kind.BAD_REQUEST, "give either 'by' or 'others'");
+      throw KmsException.badRequest("give either 'by' or 'others'");
     }
     Optional<Wallet> by = fields.has("by") ? Optional.of(wallet(fields)) : Optional.empty();
     request.audit().detail("the locks of " + by.map(Wallet::address).orElse("all other wallets"));
@@ -166,8 +166,7 @@ public class LockRequests {
           "old_secrets",
           ("the app could no longer read " + Plural.of(count, "secret") + " with a policy")
               + (" from before generation " + generation + ": set each again, or delete it.")
-              + " 'nova-kms key min-generation' names them. Nothing was changed",
-          null);
+              + " 'nova-kms key min-generation' names them. Nothing was changed");
     }
   }
 
@@ -201,8 +200,7 @@ public class LockRequests {
   private static String name(AuthenticatedRequest<AppCaller> request) {
     String name = new Fields(request.body()).text("name");
     if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'name' must have 1 to " + MAX_NAME_BYTES + " bytes in UTF-8");
+      throw KmsException.badRequest("'name' must have 1 to " + MAX_NAME_BYTES + " bytes in UTF-8");
     }
     request.audit().target(Target.key(name));
     return name;
@@ -211,7 +209,7 @@ public class LockRequests {
   private static Lifting lifting(AuthenticatedRequest<AppCaller> request) {
     Fields fields = new Fields(request.body());
     if (!fields.has("revision")) {
-      throw new KmsException(Kind.BAD_REQUEST, "'revision' is missing: take it from locks/list");
+      throw KmsException.badRequest("'revision' is missing: take it from locks/list");
     }
     return new Lifting(fields.number("revision", 0, 0, Long.MAX_VALUE), fields.flag("others"));
   }

@@ -82,8 +82,7 @@ record MessageKeys(AppData data, KeyOperations keys) {
           secret.generation(), isErasable, secret.keys().ciphertexts().newSalt(proof));
     }
     if (!SALT_FORM.matcher(fields.text(SALT)).matches() || !fields.has(GENERATION)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'salt' must have 64 hex digits and come with 'generation', both from the ciphertext");
     }
     return new CiphertextHeader(generation, isErasable, Hex.decode(fields.text(SALT)));
@@ -92,7 +91,7 @@ record MessageKeys(AppData data, KeyOperations keys) {
   private static byte[] seed(Optional<AppValue> stored) {
     byte[] value = stored.map(AppValue::plain).orElseThrow(MessageKeys::missing);
     if (ErasableKeys.isErased(value)) {
-      throw new KmsException(Kind.CONFLICT, "key_erased", "the erasable key was erased", null);
+      throw new KmsException(Kind.CONFLICT, "key_erased", "the erasable key was erased");
     }
     return ErasableKeys.seed(value)
         .orElseThrow(
@@ -106,8 +105,7 @@ record MessageKeys(AppData data, KeyOperations keys) {
     return new KmsException(
         Kind.CONFLICT,
         "key_missing",
-        "there is no such erasable key: check its name, and whether the cluster has lost data",
-        null);
+        "there is no such erasable key: check its name, and whether the cluster has lost data");
   }
 
   private ObjectNode response(

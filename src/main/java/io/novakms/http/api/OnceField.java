@@ -2,7 +2,6 @@ package io.novakms.http.api;
 
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.sync.claim.Once;
 import java.util.Optional;
 
@@ -28,7 +27,7 @@ final class OnceField {
 
   private static Once of(Fields once) {
     if (!once.has("id") || !once.has(SENT_AT)) {
-      throw new KmsException(Kind.BAD_REQUEST, "'once' must have 'id' and 'sent_at_ms'");
+      throw KmsException.badRequest("'once' must have 'id' and 'sent_at_ms'");
     }
     return new Once(
         once.optionalText("id", MAX_ID_CHARACTERS).orElseThrow(),

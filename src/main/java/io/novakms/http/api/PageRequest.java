@@ -1,7 +1,6 @@
 package io.novakms.http.api;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -41,8 +40,7 @@ record PageRequest(String prefix, Optional<String> after, int limit) {
   private static int limit(String text) {
     int limit = DIGITS.matcher(text).matches() ? Integer.parseInt(text) : 0;
     if (limit < 1 || limit > MAX_LIMIT) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'limit' must be a whole number from 1 to " + MAX_LIMIT);
+      throw KmsException.badRequest("'limit' must be a whole number from 1 to " + MAX_LIMIT);
     }
     return limit;
   }

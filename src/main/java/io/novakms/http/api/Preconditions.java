@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.novakms.crypto.Sha256;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.sync.claim.Condition;
 import io.novakms.sync.claim.Once;
 import java.util.Optional;
@@ -34,8 +33,7 @@ record Preconditions(
   static Preconditions of(Fields fields) {
     boolean isAbsent = fields.flag(ABSENT);
     if (isAbsent && fields.has(VERSION)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'if_absent' and 'if_version' must not be used together");
+      throw KmsException.badRequest("'if_absent' and 'if_version' must not be used together");
     }
     return new Preconditions(
         isAbsent,

@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 
 /** A signing key of an app: the body of {@code POST /kms/public-key} (protocol, section 6). */
 record PublicKeyRequest(String key, SigningAlgorithm algorithm) {
@@ -18,8 +17,6 @@ record PublicKeyRequest(String key, SigningAlgorithm algorithm) {
     return SigningAlgorithm.of(fields.text("algorithm", SigningAlgorithm.SECP256K1.word()))
         .map(algorithm -> new PublicKeyRequest(key, algorithm))
         .orElseThrow(
-            () ->
-                new KmsException(
-                    Kind.BAD_REQUEST, "'algorithm' has to be " + SigningAlgorithm.WORDS));
+            () -> KmsException.badRequest("'algorithm' has to be " + SigningAlgorithm.WORDS));
   }
 }

@@ -22,8 +22,7 @@ final class ReadInChannel extends HttpServletRequestWrapper {
     super(outer);
     String route = new Fields(plaintext).text("route");
     if (route.length() > MAX_ROUTE_CHARS) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'route' must not have more than " + MAX_ROUTE_CHARS + " characters");
     }
     this.pathAndQuery = route.split("\\?", 2);

@@ -53,8 +53,7 @@ public class SecretOriginResource {
     try {
       return new SecretHash(String.valueOf(hash));
     } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'hash' must be the hash of a master secret: 0x and 64 hex digits");
     }
   }

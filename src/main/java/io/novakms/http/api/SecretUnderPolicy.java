@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.novakms.crypto.ClientCiphertexts;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
 import io.novakms.registry.AppCaller;
@@ -34,16 +33,14 @@ final class SecretUnderPolicy {
    */
   SecretUnderPolicy(ObjectNode body) {
     if (body.has(VALUE) || !body.has(POLICY) || !body.has(PLAINTEXT)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "a secret under a policy must have 'policy' and 'plaintext', and must not have 'value',"
               + " which is the field of a secret without a policy");
     }
     this.policy = Policy.parse(body.get(POLICY));
     this.fields = new Fields(body);
     if (!policy.rules().isEmpty()) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'policy.allow' applies only to secp256k1 signing keys: use only 'callers' here");
     }
   }

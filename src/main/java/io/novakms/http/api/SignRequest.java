@@ -1,5 +1,7 @@
 package io.novakms.http.api;
 
+import static io.novakms.model.KmsException.badRequest;
+
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.http.guard.Work;
 import io.novakms.http.message.Fields;
@@ -37,7 +39,7 @@ record SignRequest(
     PublicKeyRequest key = PublicKeyRequest.of(fields);
     List<String> contents = CONTENTS.stream().filter(fields::has).toList();
     if (contents.size() != 1) {
-      throw refused("the request must have exactly one of " + String.join(", ", CONTENTS));
+      throw badRequest("the request must have exactly one of " + String.join(", ", CONTENTS));
     }
     String content = contents.get(0);
     byte[] message =
@@ -52,7 +54,7 @@ record SignRequest(
             .findFirst()
             .orElse(Signable.Kind.MESSAGE);
     if (!kind.isFor(key.algorithm())) {
-      throw refused(
+      throw badRequest(
           "'" + content + "' is not a kind of input that " + key.algorithm().word() + " signs");
     }
     return new SignRequest(key.key(), key.algorithm(), kind, message, body.get(content));
@@ -69,10 +71,6 @@ record SignRequest(
       case TYPED_DATA -> TypedData.parse(json, bytes -> work.add(Work.Unit.BYTE, bytes));
       default -> Signable.parse(algorithm, kind, json);
     };
-  }
-
-  private static KmsException refused(String why) {
-    return new KmsException(KmsException.Kind.BAD_REQUEST, why);
   }
 
   @Override

@@ -72,8 +72,7 @@ final class InChannel extends Form implements Sealer {
       throw new KmsException(
           Kind.UNAUTHORIZED,
           ChannelRoute.EXPIRED,
-          "the channel has expired, and the request was not executed: open a new channel",
-          null);
+          "the channel has expired, and the request was not executed: open a new channel");
     }
     String context =
         ChannelRoute.requestContext(route.method(), route.path(), proof.nonce(), proof.timestamp());

@@ -1,5 +1,7 @@
 package io.novakms.http.message;
 
+import static io.novakms.model.KmsException.badRequest;
+
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
@@ -28,7 +30,7 @@ public final class Fields {
   /** The fields of {@code body}, which has to be a JSON object. */
   public Fields(JsonNode body) {
     if (!body.isObject()) {
-      throw refused("the envelope must contain a JSON object");
+      throw badRequest("the envelope must contain a JSON object");
     }
     this.body = body;
   }
@@ -45,10 +47,10 @@ public final class Fields {
   private static String text(String name, JsonNode value) {
     String text = value.stringValue(null);
     if (text == null) {
-      throw refused("'" + name + "' has to be a string");
+      throw badRequest("'" + name + "' has to be a string");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw refused("'" + name + "' contains an unpaired surrogate, which is not valid Unicode");
+      throw badRequest("'" + name + "' contains an unpaired surrogate, which is not valid Unicode");
     }
     return text;
   }
@@ -61,7 +63,7 @@ public final class Fields {
   /** Returns the array of texts {@code name}, which must be there. */
   public List<String> texts(String name) {
     if (!body.path(name).isArray()) {
-      throw refused("'" + name + "' must be an array of strings");
+      throw badRequest("'" + name + "' must be an array of strings");
     }
     return body.path(name).valueStream().map(one -> text(name + "[]", one)).toList();
   }
@@ -73,7 +75,7 @@ public final class Fields {
     }
     String text = text(name);
     if (text.isEmpty() || text.codePointCount(0, text.length()) > most) {
-      throw refused("'" + name + "' has to have 1 to " + most + " characters");
+      throw badRequest("'" + name + "' has to have 1 to " + most + " characters");
     }
     return Optional.of(text);
   }
@@ -81,7 +83,7 @@ public final class Fields {
   /** Returns the fields of the object {@code name}; empty if it is absent or null. */
   public Optional<Fields> object(String name) {
     if (body.hasNonNull(name) && !body.path(name).isObject()) {
-      throw refused("'" + name + "' must be an object");
+      throw badRequest("'" + name + "' must be an object");
     }
     return Optional.of(body.path(name)).filter(JsonNode::isObject).map(Fields::new);
   }
@@ -89,7 +91,7 @@ public final class Fields {
   /** Whether {@code name} is true; false where it is not there. */
   public boolean flag(String name) {
     if (has(name) && !body.path(name).isBoolean()) {
-      throw refused("'" + name + "' has to be true or false");
+      throw badRequest("'" + name + "' has to be true or false");
     }
     return body.path(name).booleanValue(false);
   }
@@ -101,7 +103,7 @@ public final class Fields {
       KeyText.requireValid(key);
       return key;
     } catch (IllegalArgumentException e) {
-      throw refused(e.getMessage());
+      throw badRequest(e.getMessage());
     }
   }
 
@@ -130,7 +132,7 @@ public final class Fields {
       return WriteConcern.LOCAL;
     }
     return WriteConcern.of(text(name))
-        .orElseThrow(() -> refused("'" + name + "' has to be local, one, majority or all"));
+        .orElseThrow(() -> badRequest("'" + name + "' has to be local, one, majority or all"));
   }
 
   /** The whole number {@code name}, or {@code otherwise} where it is not there. */
@@ -147,7 +149,7 @@ public final class Fields {
   }
 
   private static KmsException outOfRange(String name, long least, long most) {
-    return refused("'" + name + "' has to be a whole number from " + least + " to " + most);
+    return badRequest("'" + name + "' has to be a whole number from " + least + " to " + most);
   }
 
   /**
@@ -174,10 +176,6 @@ public final class Fields {
   }
 
   private static KmsException notBase64(String name) {
-    return refused("'" + name + "' has to be Base64 of the standard alphabet, padded");
-  }
-
-  private static KmsException refused(String why) {
-    return new KmsException(Kind.BAD_REQUEST, why);
+    return badRequest("'" + name + "' has to be Base64 of the standard alphabet, padded");
   }
 }

@@ -29,8 +29,7 @@ public final class MissingRoute {
     int root = path.indexOf("kms");
     return root >= 0 && path.indexOf("data", root) > 0
         ? Optional.of(
-            new KmsException(
-                Kind.BAD_REQUEST,
+            KmsException.badRequest(
                 "there is no such route: read a value at exactly /kms/data/<key> or "
                     + "/kms/data?key=<key>, without a path prefix"))
         : Optional.empty();

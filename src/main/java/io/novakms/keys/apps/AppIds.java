@@ -97,7 +97,7 @@ public final class AppIds {
     if (refused.put(app, present) == null) {
       LOG.log(Level.ERROR, "{0}: {1}", REASSIGNED, refusal);
     }
-    throw new KmsException(Kind.FORBIDDEN, REASSIGNED, refusal, null);
+    throw new KmsException(Kind.FORBIDDEN, REASSIGNED, refusal);
   }
 
   /** Returns whether this node has refused an app, and still would. */

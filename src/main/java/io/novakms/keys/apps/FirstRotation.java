@@ -80,8 +80,7 @@ public final class FirstRotation {
         "this app was enrolled after a rotation, so it must name the generation of its keys, in the"
             + " call or in NOVA_KMS_CLIENT_GENERATION. For new keys, name the latest,"
             + (" which is " + latest + ". Another generation means other keys and addresses:")
-            + " if the app has already used keys without naming one, name 0 to keep them",
-        null);
+            + " if the app has already used keys without naming one, name 0 to keep them");
   }
 
   /** Starts to write the record if it is due, and waits for nothing. */
