@@ -21,19 +21,17 @@ final class BackupGraph {
       StorageGraph storage,
       HeldSecret secret,
       PeerGraph peers,
-      ProcessGraph processes,
       GraceGraph grace,
-      MembershipGraph membership,
       ReplicationGraph replication,
       QuorumGraph quorum,
       OpeningGraph opening) {
-    SyncContext context = membership.context;
+    SyncContext context = peers.context;
     Claims claims = quorum.keptClaims;
     WriteConcern concern = node.config.writes().concern();
     this.outage =
         new OutageComparison(
             context,
-            processes.fence,
+            peers.processFence,
             replication.intake,
             claims,
             node.world.random(),

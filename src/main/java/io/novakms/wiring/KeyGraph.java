@@ -49,7 +49,6 @@ final class KeyGraph {
       LocalGraph node,
       StorageGraph storage,
       PeerGraph peers,
-      MembershipGraph membership,
       QuorumGraph quorum,
       RegistryBean registry,
       CallerGraph access,
@@ -63,7 +62,7 @@ final class KeyGraph {
         new LedgerRegisters(quorum.keptClaims, quorum.writes, node.files.hasDirectory(), timeout);
     this.members =
         new KeyMembers(
-            membership.context,
+            peers.context,
             node.members::current,
             peers.kinds,
             timeout,

@@ -34,10 +34,8 @@ final class OpeningGraph {
       StorageGraph storage,
       SecretBean secret,
       PeerGraph peers,
-      ProcessGraph processes,
-      MembershipGraph membership,
       ReplicationGraph replication) {
-    CatchUp catchUp = membership.catchUp;
+    CatchUp catchUp = peers.catchUp;
     SnapshotPull pull = replication.pull;
     this.stale = newStaleData(node, storage, peers, pull, catchUp);
     this.trust = storage.trust;
@@ -45,13 +43,13 @@ final class OpeningGraph {
         new TrustDuties(
             trust,
             new TrustDuties.Local(storage.journal, storage.log, secret.isNew),
-            new TrustDuties.Cluster(catchUp, membership.known, pull, processes.fence.losses()));
+            new TrustDuties.Cluster(catchUp, peers.memberships, pull, peers.processFence.losses()));
     this.warmUp = new WarmUp(node.config.http().warmUp(), node.ticker, node.ticks::tickNow);
     this.process =
-        new ProcessWatch(processes.own, processes.fence, processes.positions, membership.context);
+        new ProcessWatch(peers.ownProcess, peers.processFence, peers.positions, peers.context);
     ReplacementPull replacement =
         new ReplacementPull(
-            membership.context,
+            peers.context,
             replication.intake,
             replication.transfers,
             wallet -> peers.health.of(wallet).flatMap(Probe::status),
@@ -69,7 +67,7 @@ final class OpeningGraph {
             trustDuties,
             process,
             warmUp);
-    processes.fence.losses().onConsent(() -> followConsent(node));
+    peers.processFence.losses().onConsent(() -> followConsent(node));
     node.shutdown.register(NodeShutdown.Part.JOURNAL_NOTE, trustDuties::note);
   }
 

@@ -44,11 +44,9 @@ final class QuorumGraph {
       LocalGraph node,
       StorageGraph storage,
       PeerGraph peers,
-      ProcessGraph processes,
-      MembershipGraph membership,
       ReplicationGraph replication) {
     KmsConfig.Writes settings = node.config.writes();
-    SyncContext context = membership.context;
+    SyncContext context = peers.context;
     DataStore store = storage.store;
     DeltaPush push = replication.push;
     ReplicatedWrites decided =
@@ -58,11 +56,11 @@ final class QuorumGraph {
         new Claims.Surroundings(
             node.members::current,
             peers.health::confirmed,
-            membership.natives,
-            membership.journals,
+            peers.natives,
+            peers.journals,
             store.clock(),
             node.world.random(),
-            durability(node, storage, peers, processes, membership.catchUp));
+            durability(node, storage, peers));
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
     this.claimed = new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
     this.claims = claimed;
@@ -70,7 +68,7 @@ final class QuorumGraph {
     this.createOnly = new CreateOnlyKeys(settings, claims);
     this.change =
         new MembershipChange(
-            context, membership.known, membership.departures, keptClaims, replication.repair);
+            context, peers.memberships, peers.departures, keptClaims, replication.repair);
     this.absent = newAbsentReads(node, context, store, replication, claimed);
     this.fresh =
         new FreshReads(
@@ -85,7 +83,7 @@ final class QuorumGraph {
                 node.metrics.lookups()),
             claimed,
             () -> canReadFresh(node, claimed));
-    node.metrics.watch(writes).watch(absent, fresh, membership.catchUp).watch(claims);
+    node.metrics.watch(writes).watch(absent, fresh, peers.catchUp).watch(claims);
   }
 
   /**
@@ -100,9 +98,7 @@ final class QuorumGraph {
   private static Claims.Durability durability(
       LocalGraph node,
       StorageGraph storage,
-      PeerGraph peers,
-      ProcessGraph processes,
-      CatchUp catchUp) {
+      PeerGraph peers) {
     if (storage.journal.isEmpty() || node.config.inEnclave()) {
       return Claims.Durability.none(node.scheduler);
     }
@@ -115,11 +111,11 @@ final class QuorumGraph {
           // A member whose data an operator has given up may never state anything.
           PeerSet members = node.members.current();
           Set<Wallet> awaited = members.wallets();
-          awaited.removeIf(catchUp::isGivenUp);
+          awaited.removeIf(peers.catchUp::isGivenUp);
           return peers.kinds.haveAllStated(members.only(awaited), Claims.JOURNAL_SINCE_PROTOCOL);
         };
     return new Claims.Durability(
-        storage.log, mayWrite, processes.fence::isIntroduced, journal::isUnusable);
+        storage.log, mayWrite, peers.processFence::isIntroduced, journal::isUnusable);
   }
 
   private static AbsentReads newAbsentReads(

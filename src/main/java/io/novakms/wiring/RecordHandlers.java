@@ -40,14 +40,14 @@ final class RecordHandlers {
   RecordHandlers(
       LocalGraph node,
       StorageGraph storage,
-      MembershipGraph membership,
+      PeerGraph peers,
       ReplicationGraph replication,
       QuorumGraph quorum) {
     KmsConfig.Sync settings = node.config.sync();
     DataStore store = storage.store;
     ChangeFeed feed = store.feed();
     Claims claims = quorum.keptClaims;
-    CatchUp catchUp = membership.catchUp;
+    CatchUp catchUp = peers.catchUp;
     SnapshotPull pull = replication.pull;
     BatchLimit batch = Payload.batch(settings.batchSize(), settings.maxPayloadBytes());
     long onePiece = Payload.onePiece(settings.maxPayloadBytes(), node.config.inEnclave());

@@ -43,12 +43,11 @@ public final class ReplicationGraph {
       StorageGraph storage,
       RegistryBean registry,
       HeldSecret secret,
-      PeerGraph peers,
-      MembershipGraph membership) {
+      PeerGraph peers) {
     KmsConfig config = node.config;
     DataStore store = storage.store;
     Clock clock = store.clock();
-    SyncContext context = membership.context;
+    SyncContext context = peers.context;
     Runnable durable = node.world.substitutes().durable(storage.log::awaitDurable);
     this.intake =
         new RecordIntake(

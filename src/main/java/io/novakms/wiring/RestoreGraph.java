@@ -17,18 +17,17 @@ public final class RestoreGraph {
   RestoreGraph(
       LocalGraph node,
       TickBean tick,
-      ProcessGraph processes,
-      MembershipGraph membership,
+      PeerGraph peers,
       ReplicationGraph replication,
       OpeningGraph opening) {
     LossConsent.Local local =
         new LossConsent.Local(opening.trust, opening.journal, node.gate, tick.maintenance);
     OtherMembers members =
         new OtherMembers(
-            membership.context,
+            peers.context,
             node.members::current,
             opening.process,
-            processes.fence.losses(),
+            peers.processFence.losses(),
             replication.repair);
     this.consent = new LossConsent(local, members);
     this.restore = new ClusterRestore(local, members, consent);

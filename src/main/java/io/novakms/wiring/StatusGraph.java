@@ -36,8 +36,6 @@ public final class StatusGraph {
       SecretStatusGraph secret,
       SyncBean sync,
       PeerGraph peers,
-      ProcessGraph processes,
-      MembershipGraph membership,
       ReplicationGraph replication,
       QuorumGraph quorum,
       BudgetGraph budgets,
@@ -45,7 +43,7 @@ public final class StatusGraph {
       KeyGraph keys,
       RemovalGraph removals,
       OpeningGraph opening) {
-    membership.journals.watch(
+    peers.journals.watch(
         () ->
             peers
                 .proofs
@@ -55,7 +53,7 @@ public final class StatusGraph {
     this.observer =
         new NodeObserver(
             new NodeObserver.Self(
-                node.settings, node.tee, node.gate, tick.heartbeat, processes.own),
+                node.settings, node.tee, node.gate, tick.heartbeat, peers.ownProcess),
             secret.facts,
             new NodeObserver.Data(
                 storage.store,

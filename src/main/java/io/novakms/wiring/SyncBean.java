@@ -43,7 +43,6 @@ public class SyncBean implements SyncSteps {
       LocalGraph node,
       StorageGraph storage,
       PeerGraph peers,
-      MembershipGraph membership,
       ReplicationGraph replication,
       QuorumGraph quorum,
       OpeningGraph opening,
@@ -54,7 +53,7 @@ public class SyncBean implements SyncSteps {
       SyncHandlers handlers) {
     this.node = node;
     this.health = peers.health;
-    this.catchUp = membership.catchUp;
+    this.catchUp = peers.catchUp;
     this.replication = replication;
     this.quorum = quorum;
     this.opening = opening;

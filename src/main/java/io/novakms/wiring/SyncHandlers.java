@@ -37,8 +37,6 @@ final class SyncHandlers {
   SyncHandlers(
       LocalGraph node,
       PeerGraph peers,
-      MembershipGraph membership,
-      ProcessGraph processes,
       RecordHandlers records,
       QuorumGraph quorum,
       RotationGraph rotation,
@@ -50,7 +48,7 @@ final class SyncHandlers {
         secret ->
             new HolderStatement.State(
                 node.files.hasDirectory(),
-                membership.catchUp.caughtUpView(secret.hash()).isPresent());
+                peers.catchUp.caughtUpView(secret.hash()).isPresent());
     // Only the request for the secret comes without an HMAC, so it proves nothing.
     Predicate<String> hasHmac = type -> !type.equals(MasterSecretRequest.TYPE);
     Predicate<String> isAboutRecords = records.byType::containsKey;
@@ -71,9 +69,9 @@ final class SyncHandlers {
             // References to large values are replaced, so that all further steps see whole records.
             new Step(isAboutRecords, peers.references::around),
             // A clone of a member is turned away before it changes anything.
-            new Step(isAboutRecords, processes.fence::around),
+            new Step(isAboutRecords, peers.processFence::around),
             // The response says which membership this node knew once the request had taken effect.
-            new Step(isAboutRecords, membership.gossip::around),
+            new Step(isAboutRecords, peers.gossip::around),
             // The response to a delta names the records that a claim keeps from counting as held.
             new Step(DeltaRequest.TYPE::equals, quorum.keptClaims::deltas),
             // A lookup confirms no absence while a proposal for the key is open.

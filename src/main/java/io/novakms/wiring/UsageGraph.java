@@ -28,11 +28,11 @@ final class UsageGraph {
   UsageGraph(
       LocalGraph node,
       StorageGraph storage,
-      MembershipGraph membership,
+      PeerGraph peers,
       ReplicationGraph replication,
       KeyGraph keys) {
     KmsConfig config = node.config;
-    SyncContext context = membership.context;
+    SyncContext context = peers.context;
     Clock clock = storage.store.clock();
     DeltaPush push = replication.push;
     UseRecords uses = new UseRecords(keys.records, UseLimits.DEFAULT);
@@ -55,7 +55,7 @@ final class UsageGraph {
             node.gate::isDrained,
             storage.trust::acceptedLosses);
     this.run = new OwnRun(parts, context, node.world.random());
-    this.handler = new OwnUse(keys.notes, uses, keys.records, run, membership.catchUp);
+    this.handler = new OwnUse(keys.notes, uses, keys.records, run, peers.catchUp);
     this.poll =
         new UsePoll(
             handler,

@@ -13,10 +13,10 @@ public final class WarmUpGraph {
   private final SyncContext context;
 
   @Inject
-  WarmUpGraph(LocalGraph node, RegistryBean registry, MembershipGraph membership) {
+  WarmUpGraph(LocalGraph node, RegistryBean registry, PeerGraph peers) {
     this.node = node;
     this.registry = registry.chain;
-    this.context = membership.context;
+    this.context = peers.context;
   }
 
   /** Returns empty parts under {@code secret}, in which {@code directory} replaces the registry. */

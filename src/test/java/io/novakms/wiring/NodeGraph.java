@@ -205,7 +205,7 @@ public final class NodeGraph implements AutoCloseable {
   }
 
   public SyncContext context() {
-    return bean(MembershipGraph.class).context;
+    return bean(PeerGraph.class).context;
   }
 
   public PeerKinds kinds() {
