@@ -49,10 +49,7 @@ final class FrontRequests {
     requests.put("put", PUT);
     requests.put("get", GET);
     requests.put("local get", LOCAL_GET);
-    if (settings.former().isEmpty()) {
-      // The first release has no such route.
-      requests.put("sign", SIGN);
-    }
+    requests.put("sign", SIGN);
     requests.keySet().removeIf(name -> !name.matches(settings.only()));
     return requests;
   }
