@@ -73,6 +73,8 @@ abstract class ServerContract
   private JsonNode opened;
   private TestApp app;
   private ControlTool control;
+  private TestApp bystander;
+  private JsonNode valueOfBystander;
   private JsonNode storeBefore;
 
   /**
@@ -98,6 +100,10 @@ abstract class ServerContract
     node.awaitServing();
     opened = node.json("/status");
     app = node.newApp("caller");
+    bystander = node.newApp("bystander");
+    // The key that the bad input names.
+    bystander.call("PUT", TestApp.DATA, TestApp.value("k", "value"));
+    valueOfBystander = readValueOfBystander();
     control =
         ControlTool.compile(
             Directories.make(node.directory().resolve("control")),
@@ -232,6 +238,13 @@ abstract class ServerContract
     JsonNode status = node.json("/status");
     assertThat(status.at("/node/service_available").asBoolean()).isTrue();
     assertThat(appsAndValues(status)).isEqualTo(storeBefore);
+    assertThat(readValueOfBystander()).isEqualTo(valueOfBystander);
+  }
+
+  /** Returns the value with its version, which any write changes. */
+  private JsonNode readValueOfBystander() {
+    bystander.forgetNonce();
+    return bystander.read(TestApp.DATA + "/k");
   }
 
   /** Leaves out the size, which grows when a tick stores the use of an earlier test's keys. */
