@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import tools.jackson.databind.JsonNode;
  * Starts real nodes from the files of earlier releases, on a chain with the same contracts and
  * records as theirs.
  */
+@Tag("ci")
 @ExtendWith(AnvilExtension.class)
 class ReleasedClustersTest {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
