@@ -272,6 +272,18 @@ class SalvageSafeguardsTest extends ThreeValues {
   }
 
   @Test
+  void salvageOfAFormerWalletsJournalLeavesOnlyTheFilesThatItSetAside() {
+    node.close();
+    damageLongValue();
+    start(Fixtures.wallet(9));
+
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(disk.files()).noneMatch(name -> name.startsWith(PREFIX));
+    assertThat(disk.files()).anyMatch(name -> name.matches("former-\\d+-damaged"));
+  }
+
+  @Test
   void unreadableJournalOfAPredecessorThatIsStillRegisteredIsNotSkipped() {
     node.close();
     start(Fixtures.wallet(9));

@@ -127,6 +127,14 @@ class KeyLocksTest {
   }
 
   @Test
+  void nodeThatCannotStoreALockWhichOthersHaveDecidedDoesNotReportSuccess() {
+    a.node.fillDisk();
+    new KeyLocks(c.records, c.members, c.node.clock).disable(SECRET, APP, OWNER, "key");
+
+    assertThatThrownBy(() -> disable(OWNER, "key")).hasMessageContaining("has not stored it");
+  }
+
+  @Test
   void onlyTheDerivationOfTheProbesPathWithoutAContextIsAProbe() {
     Optional<SigningAlgorithm> signing = Optional.of(SigningAlgorithm.SECP256K1);
     String path = KeyUse.PROBE_PATH;

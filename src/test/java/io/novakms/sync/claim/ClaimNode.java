@@ -243,6 +243,11 @@ public final class ClaimNode {
     diskFailure = Optional.of(Kind.UNAVAILABLE);
   }
 
+  /** Makes the disk refuse every further record for lack of room. */
+  public void fillDisk() {
+    diskFailure = Optional.of(Kind.STORAGE_FULL);
+  }
+
   public void merge(DataRecord record) {
     recordsOf(store).merge(APP, record, wallet);
   }

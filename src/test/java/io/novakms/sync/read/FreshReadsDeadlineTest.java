@@ -6,6 +6,7 @@ import static io.novakms.sync.claim.ClaimCluster.KEY;
 import static io.novakms.sync.claim.ClaimCluster.TIMEOUT;
 import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.message.RecordKey;
 import io.novakms.sync.claim.ClaimCluster;
@@ -13,6 +14,7 @@ import io.novakms.sync.claim.ClaimNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Every wait of a fresh list has a bound. */
@@ -56,6 +58,22 @@ class FreshReadsDeadlineTest {
     a.merge(cluster.record(KEY, "pending"));
     a.writes.beginWrite(APP, KEY.key());
     assertThat(timeUntilUndecided(this::read)).isEqualTo(TIMEOUT.multipliedBy(3));
+  }
+
+  @Test
+  void batchThatNeedsManyClaimsDecidesSomeAndEndsAfterAboutThreeTimeOuts() {
+    List<String> keys = IntStream.range(0, 30).mapToObj(i -> "key-" + i).toList();
+    cluster.get(2).isReachable = false;
+    keys.forEach(key -> a.accept(new RecordKey(APP, key), "abandoned"));
+    cluster.loop.pass(TIMEOUT.multipliedBy(5));
+    cluster.delay(Duration.ofMillis(100));
+    long before = cluster.nowMs();
+
+    var results = reads.readAll(reader, keys);
+
+    assertThat(results.getFirst().get().live()).isPresent();
+    assertThatThrownBy(results.getLast()::get).hasMessageContaining("did not agree on it in time");
+    assertThat(Duration.ofMillis(cluster.nowMs() - before)).isLessThan(TIMEOUT.multipliedBy(4));
   }
 
   private void read() {
