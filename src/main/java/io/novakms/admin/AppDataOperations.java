@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 
 /**
  * Shows what each app stores, and deletes the values of an app that the registry shows as revoked.
@@ -110,10 +111,6 @@ final class AppDataOperations {
     return withRecords(records -> result(records, app, 0));
   }
 
-  Deletion delete(String id) {
-    return deleteSome(revoked(id));
-  }
-
   /** Returns the app with {@code id} if the registry says now that it is revoked. */
   private AppId revoked(String id) {
     AppId app = parse(id);
@@ -129,28 +126,24 @@ final class AppDataOperations {
     return app;
   }
 
-  private Deletion deleteSome(AppId app) {
+  Deletion delete(String id) {
+    AppId app = revoked(id);
     try (GatePermit permit = gate.enter()) {
       permit.requireChain("to delete an app's data");
       RecordsUnderSecret records = store.under(permit.secret().hash());
       List<String> keys = records.keys(app, "", Optional.empty(), MAX_DELETED);
       long deleted = 0;
-      for (int from = 0; from < keys.size(); from += BATCH) {
-        List<Write> batch =
-            keys.subList(from, Math.min(keys.size(), from + BATCH)).stream()
-                .map(
-                    key ->
-                        new Write(
-                            app,
-                            key,
-                            WriteConcern.MAJORITY,
-                            () -> records.delete(app, key, Stamping.ANY)))
-                .toList();
+      for (List<String> some : keys.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+        List<Write> batch = some.stream().map(key -> deletion(records, app, key)).toList();
         deleted +=
             writes.writeAll(batch).stream().map(Attempt::get).filter(Optional::isPresent).count();
       }
       return result(records, app, deleted);
     }
+  }
+
+  private static Write deletion(RecordsUnderSecret records, AppId app, String key) {
+    return new Write(app, key, WriteConcern.MAJORITY, () -> records.delete(app, key, Stamping.ANY));
   }
 
   private Deletion result(RecordsUnderSecret records, AppId app, long deleted) {

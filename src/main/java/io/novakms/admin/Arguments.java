@@ -8,15 +8,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** The arguments of one call of an {@link Action}, from JMX or from a JSON request. */
-final class Arguments {
-  private final List<Parameter<?>> parameters;
-  private final List<?> values;
-
-  private Arguments(List<Parameter<?>> parameters, List<?> values) {
-    this.parameters = parameters;
-    this.values = values;
-  }
-
+record Arguments(List<Parameter<?>> parameters, List<?> values) {
   /**
    * Reads the fields of {@code request}; throws BAD_REQUEST if one is missing or has another type.
    */
@@ -32,10 +24,6 @@ final class Arguments {
   /** Returns the argument for one of the action's parameters. */
   <T> T get(Parameter<T> parameter) {
     return parameter.valueOf(values.get(parameters.indexOf(parameter)));
-  }
-
-  Object[] forJmx() {
-    return values.toArray();
   }
 
   /** Returns the members that the call names, as the target of its audit event. */

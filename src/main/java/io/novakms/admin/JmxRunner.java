@@ -32,14 +32,22 @@ final class JmxRunner {
     this.audit = audit;
   }
 
-  /**
-   * Runs {@code work}, writes the audit event {@code action}, and returns a value of an open type.
-   */
-  Object run(String action, Action<?> work, Object[] arguments) {
-    Arguments given = Arguments.ofJmx(work.parameters(), arguments);
-    Call call = new Call(action, given.target(), audit.stopwatch());
+  /** Adds every operation that JMX offers to {@code bean}. */
+  void addTo(OpenBean<?> bean) {
+    for (AdminOperation operation : AdminOperation.values()) {
+      if (operation.jmxName().isPresent()) {
+        Action<?> work = operations.actionOf(operation);
+        bean.operation(operation.info(work.result()), given -> run(operation, work, given));
+      }
+    }
+  }
+
+  /** Runs {@code work}, writes the audit event, and returns a value of an open type. */
+  private Object run(AdminOperation operation, Action<?> work, Object[] arguments) {
+    Arguments given = Arguments.ofJmx(operation.parameters(), arguments);
+    Call call = new Call(operation.event(), given.target(), audit.stopwatch());
     try {
-      Action.Done done = work.run(operations, given);
+      Action.Done done = work.run(given);
       write(call, Outcome.OK, done.detail());
       return done.value();
     } catch (UnfitArgument e) {

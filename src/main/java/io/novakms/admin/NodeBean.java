@@ -12,6 +12,7 @@ import static io.novakms.admin.Shown.LONG;
 import static io.novakms.admin.Shown.SECONDS;
 import static io.novakms.admin.Shown.STRING;
 import static io.novakms.admin.Shown.TIME;
+import static io.novakms.admin.Shown.UTF_8;
 import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.all;
 
@@ -19,15 +20,14 @@ import io.novakms.admin.NodeFields.OtherNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.BuildVersion;
 import io.novakms.model.Measurement;
-import io.novakms.node.GateSnapshot;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.custody.Custody;
+import io.novakms.secret.custody.CustodyFile;
 import io.novakms.tee.TeeIdentity;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,14 +47,7 @@ final class NodeBean {
   static OpenBean<NodeSnapshot> of(
       NodeObserver observer, KmsConfig config, Custody custody, JmxRunner runner) {
     OpenBean<NodeSnapshot> bean = attributes(observer, config, custody);
-    for (AdminOperation operation : AdminOperation.values()) {
-      operation
-          .action()
-          .ifPresent(
-              action ->
-                  bean.operation(
-                      action.info(), given -> runner.run(operation.event(), action, given)));
-    }
+    runner.addTo(bean);
     return bean;
   }
 
@@ -62,14 +55,6 @@ final class NodeBean {
   static OpenBean<NodeSnapshot> attributes(
       NodeObserver observer, KmsConfig config, Custody custody) {
     OpenBean<NodeSnapshot> bean = new OpenBean<>("A node of the Nova KMS", observer::snapshot);
-    addAttributes(bean, observer, config, custody);
-    addGrace(bean);
-    addRotation(bean, custody);
-    return bean;
-  }
-
-  private static void addAttributes(
-      OpenBean<NodeSnapshot> bean, NodeObserver observer, KmsConfig config, Custody custody) {
     bean.attribute("Serving", "Whether this node serves apps: whether its gate is open")
         .is(BOOLEAN.of(now -> now.gate().isOpen()));
     bean.attribute("Reason", "Why the gate is closed, as a code; null if it is open")
@@ -84,10 +69,7 @@ final class NodeBean {
                 + " is closed")
         .is(
             SECONDS.maybe(
-                now ->
-                    Optional.of(now.gate())
-                        .filter(GateSnapshot::isOpen)
-                        .map(GateSnapshot::leaseLeft)));
+                now -> Optional.of(now.gate().leaseLeft()).filter(_ -> now.gate().isOpen())));
     bean.attribute(
             "Drained",
             "Whether an operator drained this node, even if it is also closed for another reason")
@@ -117,10 +99,7 @@ final class NodeBean {
             "Whether the master secret goes only to nodes that prove that they run an allowed image")
         .is(BOOLEAN.of(now -> config.secret().attestation().required()));
     bean.attribute("CustodyFile", "The custody file, which is public; null if there is none yet")
-        .is(
-            STRING.maybe(
-                now ->
-                    custody.file().map(file -> new String(file.bytes(), StandardCharsets.UTF_8))));
+        .is(UTF_8.maybe(now -> custody.file().map(CustodyFile::bytes)));
     bean.attribute("ChainBlock", "The height of the block that the membership was last read at")
         .is(LONG.maybe(now -> now.members().block().map(ChainBlock::number)));
     bean.attribute("ChainBlockTime", "The timestamp of that block")
@@ -165,18 +144,12 @@ final class NodeBean {
         .is(LIMITS.of(now -> observer.settings().current()));
     bean.attribute("Settings", "The settings that are set, but not in effect")
         .is(NodeFields.SETTINGS.of(now -> observer.settings().status()));
-  }
-
-  private static void addGrace(OpenBean<NodeSnapshot> bean) {
     bean.attribute(
             "GraceLeftSeconds",
             "The rest of the grace period, in which writes are refused; null at other times")
         .is(SECONDS.maybe(now -> now.gate().graceLeft()));
     bean.attribute("GraceCause", "Why the chain can't be read; null outside the grace period")
         .is(STRING.maybe(now -> now.gate().graceCause()));
-  }
-
-  private static void addRotation(OpenBean<NodeSnapshot> bean, Custody custody) {
     bean.attribute("Generation", "The newest generation of the master secret; null without one")
         .is(INTEGER.maybe(NodeSnapshot::generation));
     bean.attribute("SecretHash", "The hash of the master secret that this node last verified")
@@ -184,6 +157,7 @@ final class NodeBean {
     bean.attribute("Rotation", "The rotation that is held, prepared or cancelled here; else null")
         .is(RotationOperations.CANDIDATE.maybe(now -> now.rotation().candidate()));
     bean.attribute("Custodians", "The number of custodians", INTEGER, custody::custodians);
+    return bean;
   }
 
   private static List<String> rejected(PeerSet members) {

@@ -138,11 +138,12 @@ final class NodeFields {
           .with("connection", STRING.maybe(peer -> connection(peer.seen().state())))
           .with("probedAt", TIME.maybe(peer -> peer.seen().probe().map(Probe::checkedAt)))
           .with("probeMillis", MILLIS.maybe(peer -> peer.seen().probe().map(Probe::took)))
-          .with("secretState", WORD.maybe(peer -> peer.status().map(PeerStatus::secret)))
+          .with("secretState", WORD.maybe(peer -> peer.seen().status().map(PeerStatus::secret)))
           .with("attestation", STRING.maybe(OtherNode::program))
           .with(
               "vouches",
-              BOOLEAN.maybe(peer -> peer.status().flatMap(status -> status.details().isCaughtUp())))
+              BOOLEAN.maybe(
+                  peer -> peer.seen().status().flatMap(its -> its.details().isCaughtUp())))
           .with("position", LONG.maybe(peer -> peer.push().map(PeerProgress::position)))
           .with("lag", LONG.maybe(peer -> peer.push().map(PeerProgress::lag)))
           .with(
@@ -162,18 +163,13 @@ final class NodeFields {
   /** Another node: how it was last reached, how far pushes to it came, and what it runs. */
   record OtherNode(PeerSnapshot seen, Optional<PeerProgress> push, Optional<String> program) {
     static List<OtherNode> all(NodeSnapshot now) {
-      return now.cluster().peers().stream()
-          .map(
-              seen -> {
-                Wallet wallet = seen.peer().wallet();
-                return new OtherNode(
-                    seen, now.cluster().push(wallet), now.handover().words(wallet, seen.image()));
-              })
-          .toList();
+      return now.cluster().peers().stream().map(seen -> of(seen, now)).toList();
     }
 
-    private Optional<PeerStatus> status() {
-      return seen.probe().flatMap(Probe::status);
+    private static OtherNode of(PeerSnapshot seen, NodeSnapshot now) {
+      Wallet wallet = seen.peer().wallet();
+      return new OtherNode(
+          seen, now.cluster().push(wallet), now.handover().words(wallet, seen.image()));
     }
   }
 

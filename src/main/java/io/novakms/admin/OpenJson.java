@@ -7,7 +7,6 @@ import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
 import javax.management.openmbean.CompositeData;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -39,26 +38,22 @@ public final class OpenJson {
   }
 
   private static JsonNode of(Object value) {
-    if (value instanceof CompositeData data) {
-      ObjectNode json = JSON.objectNode();
-      data.getCompositeType().keySet().forEach(key -> json.set(snakeCase(key), of(data.get(key))));
-      return json;
-    }
-    if (value instanceof Object[] elements) {
-      ArrayNode json = JSON.arrayNode();
-      Stream.of(elements).map(OpenJson::of).forEach(json::add);
-      return json;
-    }
-    if (value instanceof Double fraction) {
-      return JSON.numberNode(fraction);
-    }
-    if (value instanceof Number number) {
-      return JSON.numberNode(number.longValue());
-    }
-    if (value instanceof Boolean flag) {
-      return JSON.booleanNode(flag);
-    }
-    return value == null ? JSON.nullNode() : JSON.stringNode(value.toString());
+    return switch (value) {
+      case null -> JSON.nullNode();
+      case CompositeData data -> {
+        ObjectNode json = JSON.objectNode();
+        data.getCompositeType()
+            .keySet()
+            .forEach(key -> json.set(snakeCase(key), of(data.get(key))));
+        yield json;
+      }
+      case Object[] elements ->
+          JSON.arrayNode().addAll(Stream.of(elements).map(OpenJson::of).toList());
+      case Double fraction -> JSON.numberNode(fraction);
+      case Number number -> JSON.numberNode(number.longValue());
+      case Boolean flag -> JSON.booleanNode(flag);
+      default -> JSON.stringNode(value.toString());
+    };
   }
 
   static String snakeCase(String name) {

@@ -44,15 +44,14 @@ public class RemoteAdmin {
    */
   public ObjectNode run(
       AdminOperation operation, JsonNode request, Consumer<Target> about, Consumer<String> done) {
-    Action<?> action = operation.action().orElseThrow();
-    Arguments given = Arguments.ofJson(action.parameters(), request);
+
+    Arguments given = Arguments.ofJson(operation.parameters(), request);
     given.target().ifPresent(about);
     try {
-      Action.Done result = action.run(operations, given);
+      Action.Done result = operations.actionOf(operation).run(given);
       done.accept(result.detail());
       return OpenJson.ofResult(result.value());
-    } catch (UnfitArgument e) {
-      throw new KmsException(Kind.BAD_REQUEST, e.getMessage(), e);
+
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KmsException(Kind.UNAVAILABLE, "the operation was interrupted", e);

@@ -19,7 +19,6 @@ import io.novakms.secret.rotation.RotationCheck;
 import io.novakms.secret.rotation.Rotations;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 
 /** The operations of the {@link NodeBean} that rotate the master secret, and their results. */
@@ -41,15 +40,9 @@ final class RotationOperations {
           .with("rotation", CANDIDATE.of(Proposal::candidate))
           .with(
               "custodyFile",
-              STRING.maybe(
-                  proposal ->
-                      proposal
-                          .custodyFile()
-                          .map(
-                              file ->
-                                  new String(
-                                      CustodyOrigins.copyOf(file, proposal.origins()),
-                                      StandardCharsets.UTF_8))))
+              Shown.UTF_8.maybe(
+                  made ->
+                      made.custodyFile().map(file -> CustodyOrigins.copyOf(file, made.origins()))))
           .as("ProposalData");
 
   static final Shown<RotationCheck> CHECK =
@@ -79,10 +72,8 @@ final class RotationOperations {
   }
 
   static String summaryOfProposal(Proposal proposal) {
-    return "generation "
-        + proposal.candidate().generation()
-        + ", hash "
-        + proposal.candidate().hash()
+    Candidate next = proposal.candidate();
+    return "generation %s, hash %s".formatted(next.generation(), next.hash())
         + proposal.custodyFile().map(file -> ", custody file " + file.digest()).orElse("");
   }
 

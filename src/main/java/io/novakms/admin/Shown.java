@@ -2,6 +2,7 @@ package io.novakms.admin;
 
 import io.novakms.model.Wallet;
 import java.lang.reflect.Array;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -25,6 +26,8 @@ record Shown<T>(OpenType<?> type, Function<? super T, ?> value) {
   static final Shown<Integer> INTEGER = as(SimpleType.INTEGER);
   static final Shown<Long> LONG = as(SimpleType.LONG);
   static final Shown<String> STRING = as(SimpleType.STRING);
+
+  static final Shown<byte[]> UTF_8 = STRING.of(text -> new String(text, StandardCharsets.UTF_8));
 
   /** ISO 8601 in UTC. */
   static final Shown<Instant> TIME = new Shown<>(SimpleType.STRING, Instant::toString);

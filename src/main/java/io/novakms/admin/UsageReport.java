@@ -15,6 +15,7 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.store.AppStorage;
 import io.novakms.store.StoreLimits;
 import io.novakms.usage.UseReport;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -99,17 +100,12 @@ record UsageReport(
     loads.keySet().forEach(app -> storage.putIfAbsent(app, new AppStorage(app, 0, 0)));
 
     Map<AppId, AppStatus> statuses = statusesIfReadable(registry, listed);
-    List<Row> rows =
-        listed.stream()
-            .map(
-                app ->
-                    new Row(
-                        storage.get(app),
-                        limits.quotaOf(app),
-                        loads.getOrDefault(app, IDLE),
-                        settings.rateOf(app),
-                        Optional.ofNullable(statuses.get(app))))
-            .toList();
+    List<Row> rows = new ArrayList<>();
+    for (AppId app : listed) {
+      Totals load = loads.getOrDefault(app, IDLE);
+      Optional<AppStatus> status = Optional.ofNullable(statuses.get(app));
+      rows.add(new Row(storage.get(app), limits.quotaOf(app), load, settings.rateOf(app), status));
+    }
     return new UsageReport(
         rows,
         storage.size() - rows.size(),
