@@ -1,39 +1,29 @@
 package io.novakms.metrics;
 
 import io.novakms.diagnostics.Counts;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts batches, their operations, and the pages of key lists. Thread-safe. */
 public final class BatchMeters {
   private static final int FIRST_CLIENT_ERROR = 400;
-  private static final int FIRST_SERVER_ERROR = 500;
 
-  private final LongAdder batches = new LongAdder();
-  private final LongAdder pages = new LongAdder();
+  private final LongAdder batches;
+  private final LongAdder pages;
   private final Counts<BatchOperation> succeeded;
   private final Counts<BatchOperation> refused;
   private final Counts<BatchOperation> failed;
 
   BatchMeters(Meters meters) {
-    meters.counter("batches", "Batches that were executed for apps", batches::sum);
-    meters.counter("list.pages", "Pages of key lists that were returned to apps", pages::sum);
+    batches = meters.adder("batches", "Batches that were executed for apps");
+    pages = meters.adder("list.pages", "Pages of key lists that were returned to apps");
     succeeded = operations(meters, "ok");
     refused = operations(meters, "refused");
     failed = operations(meters, "failed");
   }
 
   private static Counts<BatchOperation> operations(Meters meters, String result) {
-    Counts<BatchOperation> counts = new Counts<>(List.of(BatchOperation.values()));
-    meters.counters(
-        "batch.operations",
-        "Operations in batches, by result: ok (200), refused (4xx) or failed (5xx)",
-        "op",
-        counts,
-        BatchOperation::word,
-        "result",
-        result);
-    return counts;
+    String help = "Operations in batches, by result: ok (200), refused (4xx) or failed (5xx)";
+    return meters.counts("batch.operations", help, "op", BatchOperation.values(), "result", result);
   }
 
   /** Counts one executed batch. */
@@ -43,7 +33,7 @@ public final class BatchMeters {
 
   /** Counts one operation of a batch that ended with the HTTP status {@code status}. */
   public void countOperation(BatchOperation operation, int status) {
-    if (status >= FIRST_SERVER_ERROR) {
+    if (RequestMeters.isFailure(status)) {
       failed.add(operation);
     } else if (status >= FIRST_CLIENT_ERROR) {
       refused.add(operation);

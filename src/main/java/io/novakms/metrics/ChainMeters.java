@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.Timer;
 import io.novakms.diagnostics.Counts;
 import io.novakms.registry.rpc.ChainListener;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,15 +30,8 @@ final class ChainMeters implements ChainListener {
   }
 
   private Counts<Outcome> counts(String provider) {
-    Counts<Outcome> counts = new Counts<>(List.of(Outcome.values()));
-    meters.counters(
-        "chain.provider.requests",
-        "HTTP requests to each provider of the chain, by result",
-        "result",
-        counts,
-        Meters::word,
-        "provider",
-        provider);
-    return counts;
+    String help = "HTTP requests to each provider of the chain, by result";
+    return meters.counts(
+        "chain.provider.requests", help, "result", Outcome.values(), "provider", provider);
   }
 }

@@ -4,9 +4,6 @@ import io.novakms.disk.DiskState;
 import io.novakms.journal.JournalStatus;
 import io.novakms.node.JournalSnapshot;
 import io.novakms.node.JournalSnapshot.State;
-import io.prometheus.metrics.model.snapshots.Labels;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /** The node's journal: whether it takes records, how long it is, and what waits to be written. */
@@ -15,18 +12,16 @@ final class JournalSamples {
 
   static void add(JournalSnapshot now, Samples samples) {
     samples
-        .gauges(
+        .states(
             "disk_state",
             "1 for the state that the node's disk is in, else 0",
-            List.of(DiskState.values()),
-            state -> Labels.of("state", state.code()),
-            state -> state == now.disk().state() ? 1 : 0)
-        .gauges(
+            DiskState.values(),
+            now.disk().state())
+        .states(
             "journal_state",
             "1 for the state that the journal is in, else 0",
-            List.of(State.values()),
-            state -> Labels.of("state", Meters.word(state)),
-            state -> state == now.state() ? 1 : 0)
+            State.values(),
+            now.state())
         .gauge(
             "journal_bytes",
             "Size of the journal's files in bytes",
@@ -69,7 +64,6 @@ final class JournalSamples {
 
   /** No number where it is not open. */
   private static double value(JournalSnapshot now, ToDoubleFunction<JournalStatus> of) {
-    Optional<JournalStatus> journal = now.journal();
-    return journal.isPresent() ? of.applyAsDouble(journal.get()) : Double.NaN;
+    return now.journal().map(of::applyAsDouble).orElse(Double.NaN);
   }
 }

@@ -9,16 +9,16 @@ import java.util.concurrent.atomic.LongAdder;
 /** Times the questions whether there is a value. */
 final class LookupMeters implements LookupListener {
   private final Map<Result, Timer> ended;
-  private final LongAdder requests = new LongAdder();
-  private final LongAdder keys = new LongAdder();
+  private final LongAdder requests;
+  private final LongAdder keys;
 
   LookupMeters(Meters meters) {
     this.ended =
         meters.timers(
             "lookup.duration", "How long reads waited for the other members", Result.class);
-    meters.counter(
-        "lookup.requests", "Requests sent to other members for reads and lists", requests::sum);
-    meters.counter("lookup.keys", "Keys and lists in those requests", keys::sum);
+    this.requests =
+        meters.adder("lookup.requests", "Requests sent to other members for reads and lists");
+    this.keys = meters.adder("lookup.keys", "Keys and lists in those requests");
   }
 
   @Override

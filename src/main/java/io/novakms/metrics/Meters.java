@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
@@ -77,6 +79,21 @@ final class Meters {
     for (K key : counts.keys()) {
       counter(name, help, () -> counts.of(key), tags(tag, word.apply(key), others));
     }
+  }
+
+  /** Returns a new counter. */
+  LongAdder adder(String name, String help) {
+    LongAdder count = new LongAdder();
+    counter(name, help, count::sum);
+    return count;
+  }
+
+  /** Returns new counters, one for each of {@code keys}, whose {@link #word} is the {@code tag}. */
+  <E extends Enum<E>> Counts<E> counts(
+      String name, String help, String tag, E[] keys, String... others) {
+    Counts<E> counts = new Counts<>(List.of(keys));
+    counters(name, help, tag, counts, Meters::word, others);
+    return counts;
   }
 
   private static String[] tags(String name, String value, String... others) {

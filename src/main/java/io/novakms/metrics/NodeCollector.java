@@ -12,7 +12,6 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** The state of the node at each scrape, all of it from one {@link NodeSnapshot}. */
@@ -48,8 +47,7 @@ record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector
   }
 
   private static Labels labels(Finding finding) {
-    return Labels.of(
-        "code", finding.code(), "severity", finding.severity().name().toLowerCase(Locale.ROOT));
+    return Labels.of("code", finding.code(), "severity", Meters.word(finding.severity()));
   }
 
   /** What was last read of the chain; not a number before the first read. */

@@ -11,6 +11,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.diagnostics.BuildVersion;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.diagnostics.Counts;
 import io.novakms.diagnostics.LogOutput;
@@ -76,7 +77,12 @@ public final class NodeMetrics implements AutoCloseable {
     this.requests = new RequestMeters(meters, ticker);
     this.appLoads = new AppLoads(ticker);
     this.envelopeCallers = new EnvelopeCallers(ticker);
-    registry.getPrometheusRegistry().register(new InfoCollector(crypto));
+    String[] build = {"version", BuildVersion.VERSION, "java", System.getProperty("java.version")};
+    String[] libraries = {"provider", crypto.providerName(), "secp256k1", crypto.secp256k1Name()};
+    // Micrometer shows a gauge whose name ends in ".info" as an info metric.
+    meters.gauge(
+        "build.info", "The version of this node, and the Java that it runs on", () -> 1, build);
+    meters.gauge("crypto.info", "The cryptographic libraries in use", () -> 1, libraries);
     String name = "crypto.native";
     String help =
         "1 if the cryptography runs in native code; 0 if it runs in Java, which is"
@@ -244,18 +250,10 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** Watches the output of the log called {@code log}. */
   public NodeMetrics watchLog(String log, Supplier<LogOutput.Status> status) {
-    meters.flag(
-        "log.failing",
-        "1 if the log's output is blocked, or its latest write failed",
-        () -> status.get().failing(),
-        "log",
-        log);
-    meters.counter(
-        "log.lines.lost",
-        "Log lines that were dropped or could not be written",
-        () -> status.get().lostLines(),
-        "log",
-        log);
+    String failing = "1 if the log's output is blocked, or its latest write failed";
+    String lost = "Log lines that were dropped or could not be written";
+    meters.flag("log.failing", failing, () -> status.get().failing(), "log", log);
+    meters.counter("log.lines.lost", lost, () -> status.get().lostLines(), "log", log);
     return this;
   }
 
@@ -313,13 +311,10 @@ public final class NodeMetrics implements AutoCloseable {
         "The generation that shares last produced in a rehearsal or recovery at this process; NaN"
             + " if there was none",
         () -> custody.rehearsedGeneration().stream().asDoubleStream().findAny().orElse(Double.NaN));
+    String help = "Shares of one custody file that this node currently holds, by purpose";
     for (Purpose purpose : Purpose.values()) {
       meters.gauge(
-          "custody.shares",
-          "Shares of one custody file that this node currently holds, by purpose",
-          () -> custody.shares(purpose),
-          "purpose",
-          purpose.word());
+          "custody.shares", help, () -> custody.shares(purpose), "purpose", purpose.word());
     }
     return this;
   }
@@ -335,15 +330,10 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** Watches what other nodes prove where the master secret goes from one to another. */
   public NodeMetrics watch(Handovers handovers) {
+    String help = "Attestations checked, of nodes that request or supply the master secret";
     for (Judged judged : handovers.judged().keys()) {
-      meters.counter(
-          "attestations",
-          "Attestations checked, of nodes that request or supply the master secret",
-          () -> handovers.judged().of(judged),
-          "side",
-          judged.side().word(),
-          "result",
-          judged.verdict().word());
+      String[] tags = {"side", judged.side().word(), "result", judged.verdict().word()};
+      meters.counter("attestations", help, () -> handovers.judged().of(judged), tags);
     }
     meters.flag(
         "attestation.required",

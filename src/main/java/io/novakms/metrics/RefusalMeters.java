@@ -3,7 +3,6 @@ package io.novakms.metrics;
 import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.Counts;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 
 /** Counts rejected requests, by kind of caller and reason. */
@@ -11,17 +10,10 @@ public final class RefusalMeters {
   private final Map<CallerKind, Counts<Refusal>> counts = new EnumMap<>(CallerKind.class);
 
   RefusalMeters(Meters meters) {
+    String help = "Refused requests, by the check that failed";
     for (CallerKind kind : CallerKind.values()) {
-      Counts<Refusal> refusals = new Counts<>(List.of(Refusal.values()));
-      counts.put(kind, refusals);
-      meters.counters(
-          "refusals",
-          "Refused requests, by the check that failed",
-          "reason",
-          refusals,
-          Meters::word,
-          "caller",
-          Meters.word(kind));
+      String[] tags = {"caller", Meters.word(kind)};
+      counts.put(kind, meters.counts("refusals", help, "reason", Refusal.values(), tags));
     }
   }
 

@@ -44,12 +44,8 @@ public final class RequestMeters {
     this.meters = meters;
     this.ticker = ticker;
     this.recent = new RecentRequests(ticker);
-    meters.counters(
-        "app.requests.failed",
-        "Requests of apps that this node answered with 500 or above, by status",
-        "status",
-        failures,
-        Function.identity());
+    String help = "Requests of apps that this node answered with 500 or above, by status";
+    meters.counters("app.requests.failed", help, "status", failures, Function.identity());
   }
 
   /** The time that {@link #record} counts from, in nanoseconds of no particular origin. */

@@ -4,16 +4,13 @@ import io.novakms.journal.RewriteState;
 import io.novakms.message.CandidateState;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.secret.rotation.Candidate;
-import io.prometheus.metrics.model.snapshots.Labels;
-import java.util.List;
-import java.util.Optional;
 
 /** The generation of the master secret, and the progress of a rotation. */
 final class RotationSamples {
   private RotationSamples() {}
 
   static void add(NodeSnapshot now, Samples samples) {
-    Optional<CandidateState> rotation = now.rotation().candidate().map(Candidate::state);
+
     samples
         .gauge(
             "secret_generation",
@@ -23,17 +20,15 @@ final class RotationSamples {
             "secret_replaced",
             "1 if an unrelated master secret has replaced this node's without an operator's consent",
             now.standing().replaced().isPresent() ? 1 : 0)
-        .gauges(
+        .states(
             "rotation_state",
             "1 for the state of the rotation that this node takes part in; all 0 if there is none",
-            List.of(CandidateState.values()),
-            state -> Labels.of("state", Meters.word(state)),
-            state -> rotation.equals(Optional.of(state)) ? 1 : 0)
-        .gauges(
+            CandidateState.values(),
+            now.rotation().candidate().map(Candidate::state).orElse(null))
+        .states(
             "journal_rewrite_state",
             "1 for the state of the journal's rewrite after a rotation; all 0 without a journal",
-            List.of(RewriteState.values()),
-            state -> Labels.of("state", Meters.word(state)),
-            state -> now.journal().rewrite().equals(Optional.of(state)) ? 1 : 0);
+            RewriteState.values(),
+            now.journal().rewrite().orElse(null));
   }
 }

@@ -27,6 +27,14 @@ final class Samples {
     return gauges(name, help, List.of(value), one -> Labels.EMPTY, one -> one);
   }
 
+  /**
+   * Adds a gauge for each of {@code all}: 1 for {@code now}, which may be null, and otherwise 0.
+   */
+  <E extends Enum<E>> Samples states(String name, String help, E[] all, E now) {
+    Function<E, Labels> labels = state -> Labels.of("state", Meters.word(state));
+    return gauges(name, help, List.of(all), labels, state -> state == now ? 1 : 0);
+  }
+
   /** A value that goes up and down, for each of {@code items}. */
   <T> Samples gauges(
       String name,

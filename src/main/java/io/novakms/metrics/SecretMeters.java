@@ -1,11 +1,10 @@
 package io.novakms.metrics;
 
 import io.novakms.diagnostics.Counts;
-import java.util.List;
 
 /** Counts what apps' admins have done with secrets. */
 public final class SecretMeters {
-  private final Counts<Operation> counts = new Counts<>(List.of(Operation.values()));
+  private final Counts<Operation> counts;
 
   /** An operation on secrets. */
   public enum Operation {
@@ -18,12 +17,8 @@ public final class SecretMeters {
   }
 
   SecretMeters(Meters meters) {
-    meters.counters(
-        "secret.operations",
-        "Successful operations of apps' admins on secrets",
-        "operation",
-        counts,
-        Meters::word);
+    String help = "Successful operations of apps' admins on secrets";
+    counts = meters.counts("secret.operations", help, "operation", Operation.values());
   }
 
   /** Counts one successful operation. */

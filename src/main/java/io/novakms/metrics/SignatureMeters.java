@@ -5,7 +5,6 @@ import io.novakms.diagnostics.Counts;
 import io.novakms.policy.PolicyDeniedException.Part;
 import io.novakms.signing.Signable;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -14,34 +13,24 @@ import java.util.stream.Stream;
 public final class SignatureMeters {
   private final Map<SigningAlgorithm, Counts<Signable.Kind>> counts =
       new EnumMap<>(SigningAlgorithm.class);
-  private final Counts<Part> denials = new Counts<>(List.of(Part.values()));
+  private final Counts<Part> denials;
 
-  private final LongAdder budgetsExceeded = new LongAdder();
+  private final LongAdder budgetsExceeded;
 
   SignatureMeters(Meters meters) {
-    meters.counter(
-        "budget_exceeded",
-        "Signatures that were refused because a budget lacked room",
-        budgetsExceeded::sum);
-    meters.counters(
-        "policy_denied",
-        "Requests that a key's policy denied, by the part of the policy",
-        "part",
-        denials,
-        Meters::word);
+    budgetsExceeded =
+        meters.adder(
+            "budget_exceeded", "Signatures that were refused because a budget lacked room");
+    String denied = "Requests that a key's policy denied, by the part of the policy";
+    denials = meters.counts("policy_denied", denied, "part", Part.values());
+    String help = "Signatures that were made with keys of apps, by what was signed";
     for (SigningAlgorithm algorithm : SigningAlgorithm.values()) {
       Counts<Signable.Kind> kinds =
           new Counts<>(
               Stream.of(Signable.Kind.values()).filter(kind -> kind.isFor(algorithm)).toList());
       counts.put(algorithm, kinds);
       meters.counters(
-          "signatures",
-          "Signatures that were made with keys of apps, by what was signed",
-          "signed",
-          kinds,
-          Signable.Kind::word,
-          "algorithm",
-          algorithm.word());
+          "signatures", help, "signed", kinds, Signable.Kind::word, "algorithm", algorithm.word());
     }
   }
 

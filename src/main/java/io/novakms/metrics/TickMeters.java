@@ -16,25 +16,20 @@ import java.util.concurrent.atomic.LongAdder;
 final class TickMeters implements TickListener {
   private final Map<Outcome, Timer> ticks;
   private final Map<Step, Map<Outcome, Timer>> steps = new EnumMap<>(Step.class);
-  private final LongAdder broken = new LongAdder();
+  private final LongAdder broken;
   private volatile Instant lastEnd = Instant.EPOCH;
 
   TickMeters(Meters meters) {
     this.ticks = meters.timers("tick.duration", "Duration of ticks, by result", Outcome.class);
+    String help = "Duration of the steps of ticks, by result";
     for (Step step : Step.values()) {
       steps.put(
-          step,
-          meters.timers(
-              "tick.step.duration",
-              "Duration of the steps of ticks, by result",
-              Outcome.class,
-              "step",
-              step.code()));
+          step, meters.timers("tick.step.duration", help, Outcome.class, "step", step.code()));
     }
-    meters.counter(
-        "ticks.broken",
-        "Ticks that were abandoned because they hung, or that ended with an internal error",
-        broken::sum);
+    this.broken =
+        meters.adder(
+            "ticks.broken",
+            "Ticks that were abandoned because they hung, or that ended with an internal error");
     meters.gauge(
         "tick.last.timestamp.seconds",
         "When the last tick ended, in Unix seconds; 0 before the first",
@@ -57,6 +52,6 @@ final class TickMeters implements TickListener {
 
   /** A tick ends as its last step does. */
   private static Outcome outcome(List<StepReport> steps) {
-    return steps.isEmpty() ? Outcome.FAILED : steps.get(steps.size() - 1).outcome();
+    return steps.isEmpty() ? Outcome.FAILED : steps.getLast().outcome();
   }
 }

@@ -10,8 +10,10 @@ final class WriteMeters implements WriteListener {
   private final Timer notReplicated;
 
   WriteMeters(Meters meters) {
-    this.replicated = timer(meters, "replicated");
-    this.notReplicated = timer(meters, "not_replicated");
+    String help =
+        "How long writes of apps took until enough members held them, or too few did in time";
+    this.replicated = meters.timer("write.duration", help, "result", "replicated");
+    this.notReplicated = meters.timer("write.duration", help, "result", "not_replicated");
   }
 
   @Override
@@ -22,13 +24,5 @@ final class WriteMeters implements WriteListener {
   @Override
   public void notReplicated(Duration waited) {
     notReplicated.record(waited);
-  }
-
-  private static Timer timer(Meters meters, String result) {
-    return meters.timer(
-        "write.duration",
-        "How long writes of apps took until enough members held them, or too few did in time",
-        "result",
-        result);
   }
 }
