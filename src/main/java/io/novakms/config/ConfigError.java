@@ -20,10 +20,7 @@ public record ConfigError(
   /** One line for the operator. */
   @Override
   public String toString() {
-    return setting
-        + shown.map(value -> " is '" + value + "'").orElse(" is not set")
-        + mistake.map(why -> ": " + why).orElse("")
-        + "; allowed: "
-        + allowed;
+    String value = shown.map(text -> " is '" + text + "'").orElse(" is not set");
+    return setting + value + mistake.map(why -> ": " + why).orElse("") + "; allowed: " + allowed;
   }
 }

@@ -52,12 +52,12 @@ final class CrossChecks {
     String outside = "no value in an enclave: unset it, or set IN_ENCLAVE to `false`";
     for (Setting<?> setting :
         List.of(Settings.PRIVATE_KEY, Settings.KEYSTORE, Settings.KEYSTORE_PASSWORD)) {
-      if (isSet(setting)) {
+      if (values.isSet(setting)) {
         add(setting, outside);
       }
     }
     refuse(Settings.DEV_IDENTITY, on -> on, "only `false` in an enclave: it is for development");
-    if (isSet(Settings.SEED) && !values.find(Settings.ALLOW_SEED).orElse(true)) {
+    if (values.isSet(Settings.SEED) && !values.find(Settings.ALLOW_SEED).orElse(true)) {
       add(
           Settings.SEED,
           "no value in an enclave: unset it, or set KMS_ALLOW_SEED to `true` if the"
@@ -90,9 +90,8 @@ final class CrossChecks {
         Settings.LEASE,
         values.find(Settings.TICK).map(tick -> tick.multipliedBy(2)),
         least ->
-            "two KMS_NODE_TICK_SECONDS, "
-                + least.toSeconds()
-                + " now, so that a node whose ticks succeed never closes");
+            "two KMS_NODE_TICK_SECONDS, %s now, so that a node whose ticks succeed never closes"
+                .formatted(least.toSeconds()));
     for (Setting<Duration> call :
         List.of(Settings.CHAIN_TIMEOUT, Settings.TEE_TIMEOUT, Settings.PEER_REQUEST_TIMEOUT)) {
       atMost(call, Settings.TICK_TIMEOUT);
@@ -105,14 +104,11 @@ final class CrossChecks {
   }
 
   private void sizes() {
-    values
-        .find(Settings.MAX_APP_BYTES)
-        .ifPresent(
-            most ->
-                refuse(
-                    Settings.MAX_VALUE_BYTES,
-                    value -> value > most,
-                    "at most MAX_APP_STORAGE_BYTES, " + most + " now"));
+    long most = values.find(Settings.MAX_APP_BYTES).orElse(Long.MAX_VALUE);
+    refuse(
+        Settings.MAX_VALUE_BYTES,
+        value -> value > most,
+        "at most MAX_APP_STORAGE_BYTES, " + most + " now");
     atLeast(
         Settings.MAX_SYNC_PAYLOAD,
         values.find(Settings.MAX_VALUE_BYTES).map(value -> value * SYNC_GROWTH + SYNC_OVERHEAD),
@@ -137,7 +133,7 @@ final class CrossChecks {
     int custodians = values.find(Settings.CUSTODIANS).map(List::size).orElse(0);
     String number = "the number of KMS_CUSTODIANS, " + custodians + " now";
     if (custodians == 0) {
-      if (isSet(threshold)) {
+      if (values.isSet(threshold)) {
         add(threshold, "no value, unless KMS_CUSTODIANS is set and valid");
       }
     } else if (values.find(threshold).isEmpty()) {
@@ -171,7 +167,7 @@ final class CrossChecks {
           Settings.PEER_ATTESTATION,
           required,
           "only `observe` outside an enclave, where a node can't prove what it runs");
-    } else if (!isSet(Settings.PEER_SIGNER) && !isSet(Settings.CUSTODIANS)) {
+    } else if (!values.isSet(Settings.PEER_SIGNER) && !values.isSet(Settings.CUSTODIANS)) {
       refuse(
           Settings.PEER_ATTESTATION,
           required,
@@ -200,22 +196,15 @@ final class CrossChecks {
   }
 
   private void atMost(Setting<Duration> setting, Setting<Duration> limit) {
-    values
-        .find(limit)
-        .ifPresent(
-            most ->
-                refuse(
-                    setting,
-                    value -> value.compareTo(most) > 0,
-                    "at most " + limit.name() + ", " + most.toSeconds() + " now"));
+    Optional<Duration> most = values.find(limit);
+    if (most.isPresent()) {
+      String allowed = "at most " + limit.name() + ", " + most.get().toSeconds() + " now";
+      refuse(setting, value -> value.compareTo(most.get()) > 0, allowed);
+    }
   }
 
   private <T> void refuse(Setting<T> setting, Predicate<T> isWrong, String allowed) {
     values.find(setting).filter(isWrong).ifPresent(value -> add(setting, allowed));
-  }
-
-  private boolean isSet(Setting<?> setting) {
-    return values.raw(setting).filter(value -> value.origin().isSet()).isPresent();
   }
 
   private void add(Setting<?> setting, String allowed) {

@@ -66,6 +66,7 @@ final class FutileEdits {
         .forEach(setByFile::remove);
     List<String> profiles = new Profiles(now.sources()).names();
     List<IgnoredSetting> found = new ArrayList<>();
+    String remedy = "; remove it there too, or put the line back";
     for (String name : setByFile) {
       now.sources()
           .sourceOf(name, profiles)
@@ -73,11 +74,7 @@ final class FutileEdits {
           .filter(source -> !PackagedDefaults.isSuppliedBy(source, name))
           .filter(source -> !Sources.stated(source, name, profiles).orElse("").isEmpty())
           .map(UnusedSettings::place)
-          .map(
-              place ->
-                  " was removed from node.env, but is still set in "
-                      + place
-                      + "; remove it there too, or put the line back")
+          .map(place -> " was removed from node.env, but is still set in " + place + remedy)
           .ifPresent(cause -> found.add(IgnoredSetting.of(name, cause)));
     }
     return found;

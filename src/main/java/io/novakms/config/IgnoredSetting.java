@@ -20,17 +20,14 @@ record IgnoredSetting(String subject, String warning, Optional<ConfigError> faul
 
   /** Returns this entry as one with which no node starts. The fault shows no value. */
   IgnoredSetting refusedAtStart(String allowed) {
-    return new IgnoredSetting(
-        subject,
-        warning,
-        Optional.of(
-            new ConfigError(
-                subject, Optional.of(SensitiveText.HIDDEN), Optional.of(warning), allowed)));
+    Optional<String> hidden = Optional.of(SensitiveText.HIDDEN);
+    ConfigError fault = new ConfigError(subject, hidden, Optional.of(warning), allowed);
+    return new IgnoredSetting(subject, warning, Optional.of(fault));
   }
 
   /** Returns all that one reading of {@code sources} shows to be ignored. */
   static List<IgnoredSetting> in(Sources sources, Profiles profiles, SettingValues values) {
-    List<IgnoredSetting> found = new ArrayList<>(new UnknownSettings(Settings.ALL).in(sources));
+    List<IgnoredSetting> found = new ArrayList<>(new UnknownSettings().in(sources));
     sources.file().ifPresent(file -> found.addAll(file.ignoredLines()));
     NodeFileChoice.whyIgnored(sources, values)
         .ifPresent(

@@ -62,10 +62,10 @@ public final class ImageMeasurements {
     Matcher next = NAMED.matcher(text);
     while (next.find()) {
       int index = Integer.parseInt(next.group(1));
-      if (images.isEmpty() || images.get(images.size() - 1).containsKey(index)) {
+      if (images.isEmpty() || images.getLast().containsKey(index)) {
         images.add(new TreeMap<>());
       }
-      images.get(images.size() - 1).put(index, new Pcr(next.group(2)));
+      images.getLast().put(index, new Pcr(next.group(2)));
     }
     return images;
   }

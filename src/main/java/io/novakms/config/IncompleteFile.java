@@ -1,7 +1,6 @@
 package io.novakms.config;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +28,8 @@ final class IncompleteFile {
           "the last line of node.env may be incomplete, because no line break follows it");
     }
     if (now.malformedLines().size() > accepted.malformedLines().size()) {
-      return Optional.of(
-          "node.env has a line that is not NAME=value (see line "
-              + String.join(", ", now.malformedLines())
-              + ")");
+      String lines = String.join(", ", now.malformedLines());
+      return Optional.of("node.env has a line that is not NAME=value (see line " + lines + ")");
     }
     return Optional.empty();
   }
@@ -74,10 +71,8 @@ final class IncompleteFile {
         accepted.assignments().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, line -> 1, Integer::sum));
     now.assignments().forEach(line -> surplus.merge(line.getKey(), -1, Integer::sum));
-    List<Map.Entry<String, String>> backwards = new ArrayList<>(accepted.assignments());
-    Collections.reverse(backwards);
     List<String> lost = new ArrayList<>();
-    for (Map.Entry<String, String> line : backwards) {
+    for (Map.Entry<String, String> line : accepted.assignments().reversed()) {
       if (surplus.merge(line.getKey(), -1, Integer::sum) < 0) {
         break;
       }

@@ -150,15 +150,10 @@ public record KmsConfig(
     /** The contracts, and of the URLs no more than their servers: the rest often is a key. */
     @Override
     public String toString() {
-      return "Chain[urls="
-          + urls.stream().map(url -> Sensitivity.URL_WITH_KEY.show(url.toString())).toList()
-          + ", appRegistry="
-          + appRegistry
-          + ", kmsRegistry="
-          + kmsRegistry
-          + ", kmsAppId="
-          + kmsAppId
-          + "]";
+      List<String> servers =
+          urls.stream().map(URI::toString).map(Sensitivity.URL_WITH_KEY::show).toList();
+      return "Chain[urls=%s, appRegistry=%s, kmsRegistry=%s, kmsAppId=%s]"
+          .formatted(servers, appRegistry, kmsRegistry, kmsAppId);
     }
   }
 

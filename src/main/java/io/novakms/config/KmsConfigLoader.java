@@ -211,17 +211,12 @@ public final class KmsConfigLoader {
   private static Optional<String> smallerBodies(KmsConfig config) {
     int fits = config.http().largestValueBytes();
     int allowed = config.store().maxValueBytes();
-    return fits >= allowed
-        ? Optional.empty()
-        : Optional.of(
-            "values over "
-                + fits
-                + " bytes may be refused: MAX_REQUEST_BODY_BYTES is "
-                + config.http().maxBodyBytes()
-                + ", and would have to be "
-                + KmsConfig.Http.bodyBytesFor(allowed)
-                + " for those of MAX_KV_VALUE_SIZE_BYTES, "
-                + allowed);
+    String warning =
+        ("values over %s bytes may be refused: MAX_REQUEST_BODY_BYTES is %s, and would have to be"
+                + " %s for those of MAX_KV_VALUE_SIZE_BYTES, %s")
+            .formatted(
+                fits, config.http().maxBodyBytes(), KmsConfig.Http.bodyBytesFor(allowed), allowed);
+    return Optional.of(warning).filter(_ -> fits < allowed);
   }
 
   private static List<String> effective(SettingValues values) {

@@ -1,6 +1,7 @@
 package io.novakms.config;
 
 import io.novakms.diagnostics.LogLevels;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,10 +37,8 @@ public final class LiveSettings {
 
   private LiveSettings(KmsConfig config, Optional<Reading> start) {
     this.start = start;
-    this.edits =
-        start
-            .filter(any -> !config.inEnclave())
-            .map(first -> new SettingsEdits(first, config.tick().interval()));
+    Duration tick = config.tick().interval();
+    this.edits = start.filter(_ -> !config.inEnclave()).map(all -> new SettingsEdits(all, tick));
     this.futile = start.map(FutileEdits::new);
     this.warned = start.map(first -> hints(first, first.ignored())).orElse(List.of());
     SettingsStatus status =

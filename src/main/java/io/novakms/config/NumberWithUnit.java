@@ -4,7 +4,7 @@ import static io.novakms.config.InvalidValueException.require;
 
 import java.math.BigDecimal;
 import java.util.Locale;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,27 +17,9 @@ final class NumberWithUnit {
       Pattern.compile("[0-9](?:\\.[0-9]{1,18})?[eE]\\+?[0-9]{1,2}");
 
   private static final int KIB = 10;
-  private static final long SECOND = 1_000;
-  private static final long MINUTE = 60 * SECOND;
-  private static final long HOUR = 60 * MINUTE;
 
   /** KB, KiB and Ki are the same here, as for Java. */
   private static final Pattern SIZE = Pattern.compile("b?|([kmg])i?b?");
-
-  /** In milliseconds; all but the first may have an s at the end. */
-  private static final Map<String, Long> SPANS =
-      Map.ofEntries(
-          Map.entry("ms", 1L),
-          Map.entry("s", SECOND),
-          Map.entry("sec", SECOND),
-          Map.entry("second", SECOND),
-          Map.entry("m", MINUTE),
-          Map.entry("min", MINUTE),
-          Map.entry("minute", MINUTE),
-          Map.entry("h", HOUR),
-          Map.entry("hour", HOUR),
-          Map.entry("d", 24 * HOUR),
-          Map.entry("day", 24 * HOUR));
 
   private NumberWithUnit() {}
 
@@ -63,11 +45,19 @@ final class NumberWithUnit {
   static long span(String text, long unit) {
     Matcher parts = parts(text);
     String named = parts.group(2).toLowerCase(Locale.ROOT);
-    Long millis =
-        named.isEmpty()
-            ? Long.valueOf(unit)
-            : SPANS.getOrDefault(named, SPANS.get(named.replaceFirst("(?<=..)s$", "")));
-    require(millis != null, "a duration must have no unit, or one of ms, s, m, h and d");
+    // A unit of two or more letters may have an s at the end.
+    long millis =
+        switch (named.replaceFirst("(?<=..)s$", "")) {
+          case "" -> unit;
+          case "ms" -> 1;
+          case "s", "sec", "second" -> TimeUnit.SECONDS.toMillis(1);
+          case "m", "min", "minute" -> TimeUnit.MINUTES.toMillis(1);
+          case "h", "hour" -> TimeUnit.HOURS.toMillis(1);
+          case "d", "day" -> TimeUnit.DAYS.toMillis(1);
+          default ->
+              throw new InvalidValueException(
+                  "a duration must have no unit, or one of ms, s, m, h and d");
+        };
     long span = times(parts.group(1), millis);
     require(span % unit == 0, "it is not a whole number of seconds");
     return span / unit;

@@ -31,12 +31,11 @@ final class PackagedDefaults {
       throw new IllegalStateException(FILE + " has no default of " + name + ": add one");
     }
     Map<String, String> byProfile = new HashMap<>();
-    ENTRIES.forEach(
-        (key, text) -> {
-          if (key.startsWith("%") && key.endsWith("." + name)) {
-            byProfile.put(key.substring(1, key.lastIndexOf('.')), text);
-          }
-        });
+    for (String key : ENTRIES.keySet()) {
+      if (key.startsWith("%") && key.endsWith("." + name)) {
+        byProfile.put(key.substring(1, key.lastIndexOf('.')), ENTRIES.get(key));
+      }
+    }
     return new DefaultValue.Text(ENTRIES.get(name), Map.copyOf(byProfile));
   }
 

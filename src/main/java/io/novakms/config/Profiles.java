@@ -2,9 +2,9 @@ package io.novakms.config;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * The selected profiles.
@@ -24,14 +24,8 @@ final class Profiles {
 
   Profiles(Sources sources) {
     this.sources = sources;
-    this.selected =
-        sources
-            .all()
-            .flatMap(source -> Stream.of(value(source, PROPERTY), value(source, VARIABLE)))
-            .filter(text -> !text.isBlank())
-            .findFirst()
-            .map(text -> parse(resolved(text)))
-            .orElse(List.of());
+    Optional<String> first = texts().filter(text -> !text.isBlank()).findFirst();
+    this.selected = first.map(text -> parse(resolved(text))).orElse(List.of());
   }
 
   /** Returns the names of the selected profiles, the weakest first. */
@@ -51,9 +45,7 @@ final class Profiles {
   /** Returns a warning for each profile that was named and changes nothing. */
   List<String> warnings() {
     Stream<String> overridden =
-        sources
-            .all()
-            .flatMap(source -> Stream.of(value(source, PROPERTY), value(source, VARIABLE)))
+        texts()
             // A value with a reference can't be compared with the resolved one.
             .filter(text -> !text.contains("${"))
             .flatMap(text -> parse(text).stream())
@@ -82,8 +74,11 @@ final class Profiles {
         .anyMatch(name -> name.startsWith("%" + profile + ".") || name.startsWith(variable));
   }
 
-  private static String value(ConfigSource source, String name) {
-    return Optional.ofNullable(source.getValue(name)).orElse("");
+  private Stream<String> texts() {
+    return sources
+        .all()
+        .flatMap(source -> Stream.of(source.getValue(PROPERTY), source.getValue(VARIABLE)))
+        .filter(Objects::nonNull);
   }
 
   private static List<String> parse(String text) {

@@ -6,18 +6,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Says where relative paths lead, which depends on the node's or the server's directory. */
-final class RelativePaths {
+record RelativePaths(Sources config, SettingValues values) {
   /** The system properties in which Payara and WildFly say where they are installed. */
   private static final List<String> INSTALLATIONS =
       List.of("com.sun.aas.installRoot", "jboss.home.dir");
-
-  private final Sources config;
-  private final SettingValues values;
-
-  RelativePaths(Sources config, SettingValues values) {
-    this.config = config;
-    this.values = values;
-  }
 
   /** Returns a line for the log about each relative path. */
   List<String> places() {

@@ -26,14 +26,18 @@ record Setting<T>(
     boolean isLive) {
   /** A setting that has to be set. */
   static <T> Setting<T> of(String name, ValueType<T> type) {
-    return new Setting<>(
-        name,
-        Optional.empty(),
-        type,
-        new DefaultValue.Required(),
-        Sensitivity.PUBLIC,
-        false,
-        false);
+    DefaultValue required = new DefaultValue.Required();
+    return new Setting<>(name, Optional.empty(), type, required, Sensitivity.PUBLIC, false, false);
+  }
+
+  /** A setting with the default that {@link PackagedDefaults} has under its name. */
+  static <T> Setting<T> packaged(String name, ValueType<T> type) {
+    return of(name, type).withFallback(PackagedDefaults.of(name));
+  }
+
+  /** A setting that may stay unset. */
+  static <T> Setting<T> optional(String name, ValueType<T> type) {
+    return of(name, type).withFallback(new DefaultValue.Empty());
   }
 
   /** The same with {@code text} as its default. */
@@ -44,16 +48,6 @@ record Setting<T>(
   /** Returns a copy that an enclave must set, with {@code text} as its default elsewhere. */
   Setting<T> outsideEnclaveOrElse(String text) {
     return withFallback(new DefaultValue.RequiredInEnclave(text));
-  }
-
-  /** The same with the default that {@link PackagedDefaults} has under its name. */
-  Setting<T> orPackagedDefault() {
-    return withFallback(PackagedDefaults.of(name));
-  }
-
-  /** The same, but it may stay unset. */
-  Setting<T> orNothing() {
-    return withFallback(new DefaultValue.Empty());
   }
 
   /** The same with a default that follows from other settings. */

@@ -85,12 +85,9 @@ final class SettingReader {
     }
     try {
       boolean asDefault = defaultText(setting).filter(entry.text()::equals).isPresent();
-      values.put(
-          setting,
-          located(setting.type().parse(entry.text()), isInFile(entry.name())),
-          entry.name(),
-          entry.text(),
-          asDefault ? Origin.CONFIRMED : Origin.CHOSEN);
+      T value = located(setting.type().parse(entry.text()), isInFile(entry.name()));
+      Origin origin = asDefault ? Origin.CONFIRMED : Origin.CHOSEN;
+      values.put(setting, value, entry.name(), entry.text(), origin);
     } catch (IllegalArgumentException e) {
       faults.add(setting.fault(entry.name(), entry.text(), e));
     }
@@ -106,15 +103,11 @@ final class SettingReader {
               + ". An enclave has no default: see docs/guide/enclave.md#the-settings";
       faults.add(new ConfigError(setting.name(), Optional.empty(), allowed));
     }
-    defaultText(setting)
-        .ifPresent(
-            text ->
-                values.put(
-                    setting,
-                    located(setting.type().parse(text), true),
-                    setting.name(),
-                    text,
-                    Origin.DEFAULTED));
+    Optional<String> text = defaultText(setting);
+    if (text.isPresent()) {
+      T value = located(setting.type().parse(text.get()), true);
+      values.put(setting, value, setting.name(), text.get(), Origin.DEFAULTED);
+    }
   }
 
   private boolean isInEnclave() {

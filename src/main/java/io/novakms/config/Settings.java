@@ -1,6 +1,10 @@
 package io.novakms.config;
 
+import static io.novakms.config.Setting.optional;
+import static io.novakms.config.Setting.packaged;
+import static io.novakms.config.ValueType.BOOLEAN;
 import static io.novakms.config.ValueType.bytes;
+import static io.novakms.config.ValueType.either;
 import static io.novakms.config.ValueType.millis;
 import static io.novakms.config.ValueType.number;
 import static io.novakms.config.ValueType.seconds;
@@ -40,26 +44,23 @@ final class Settings {
   // The node.
 
   static final Setting<Path> NODE_DIR =
-      Setting.of(NodeFile.DIRECTORY, ValueType.NODE_DIRECTORY).orNothing().local();
+      optional(NodeFile.DIRECTORY, ValueType.NODE_DIRECTORY).local();
 
-  static final Setting<Boolean> IN_ENCLAVE =
-      Setting.of("IN_ENCLAVE", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> IN_ENCLAVE = packaged("IN_ENCLAVE", BOOLEAN);
 
   static final Setting<URI> INSTANCE_URL =
-      Setting.of("NODE_INSTANCE_URL", ValueType.BASE_URL).orNothing().local();
+      optional("NODE_INSTANCE_URL", ValueType.BASE_URL).local();
 
   static final Setting<Path> DATA_DIR =
       Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY.orNone("to keep data only in memory")).local();
 
-  static final Setting<Boolean> ALLOW_TMPFS =
-      Setting.of("KMS_ALLOW_TMPFS", ValueType.BOOLEAN).orPackagedDefault().local();
+  static final Setting<Boolean> ALLOW_TMPFS = packaged("KMS_ALLOW_TMPFS", BOOLEAN).local();
 
   /** {@code DrainSwitch} acts on it, through {@link LiveSettings#drainText}. */
-  static final Setting<Boolean> DRAIN =
-      Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing().local().live();
+  static final Setting<Boolean> DRAIN = optional("KMS_DRAIN", BOOLEAN).local().live();
 
   static final Setting<LogLevels> LOG_LEVELS =
-      Setting.of("KMS_LOG_LEVELS", TypedLogLevels.TYPE).orNothing().local().live();
+      optional("KMS_LOG_LEVELS", TypedLogLevels.TYPE).local().live();
 
   // The chain.
 
@@ -70,10 +71,10 @@ final class Settings {
           .outsideEnclaveOrElse("http://127.0.0.1:18545");
 
   static final Setting<Boolean> ALLOW_SINGLE_PROVIDER =
-      Setting.of("KMS_ALLOW_SINGLE_PROVIDER", ValueType.BOOLEAN).orPackagedDefault().local();
+      packaged("KMS_ALLOW_SINGLE_PROVIDER", BOOLEAN).local();
 
   static final Setting<Boolean> ALLOW_HTTP_PROVIDER =
-      Setting.of("KMS_ALLOW_HTTP_PROVIDER", ValueType.BOOLEAN).orPackagedDefault().local();
+      packaged("KMS_ALLOW_HTTP_PROVIDER", BOOLEAN).local();
 
   static final Setting<Wallet> APP_REGISTRY =
       Setting.of("NOVA_APP_REGISTRY_ADDRESS", ValueType.CONTRACT);
@@ -83,105 +84,93 @@ final class Settings {
 
   static final Setting<AppId> KMS_APP_ID = Setting.of("KMS_APP_ID", ValueType.SERVED_APP);
 
-  static final Setting<Integer> CONFIRMATIONS =
-      Setting.of("CHAIN_CONFIRMATIONS", number(0, 1_000)).orPackagedDefault();
+  static final Setting<Integer> CONFIRMATIONS = packaged("CHAIN_CONFIRMATIONS", number(0, 1_000));
 
-  static final Setting<Duration> CHAIN_MAX_AGE =
-      Setting.of("CHAIN_MAX_AGE_SECONDS", seconds(0, DAY)).orPackagedDefault();
+  static final Setting<Duration> CHAIN_MAX_AGE = packaged("CHAIN_MAX_AGE_SECONDS", seconds(0, DAY));
 
-  static final Setting<Duration> CHAIN_GRACE =
-      Setting.of("KMS_CHAIN_GRACE_SECONDS", seconds(0, DAY)).orPackagedDefault();
+  static final Setting<Duration> CHAIN_GRACE = packaged("KMS_CHAIN_GRACE_SECONDS", seconds(0, DAY));
 
   static final Setting<Duration> CHAIN_TIMEOUT =
-      Setting.of("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault().local();
+      packaged("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).local();
 
   static final Setting<Integer> CHAIN_MAX_BATCH =
-      Setting.of("CHAIN_MAX_BATCH_CALLS", number(1, 100_000)).orPackagedDefault().local();
+      packaged("CHAIN_MAX_BATCH_CALLS", number(1, 100_000)).local();
 
   static final Setting<Duration> RESUBMIT_AFTER =
-      Setting.of("CHAIN_RESUBMIT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+      packaged("CHAIN_RESUBMIT_SECONDS", seconds(1, HOUR));
 
   static final Setting<Duration> REGISTRY_CACHE_TTL =
-      Setting.of("REGISTRY_CACHE_TTL_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+      packaged("REGISTRY_CACHE_TTL_SECONDS", seconds(1, HOUR));
 
   // The TEE.
 
   static final Setting<URI> CAPSULE_API_URL =
-      Setting.of("CAPSULE_API_URL", ValueType.HTTP_URL).orPackagedDefault().local();
+      packaged("CAPSULE_API_URL", ValueType.HTTP_URL).local();
 
-  static final Setting<Duration> TEE_TIMEOUT =
-      Setting.of("TEE_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
+  static final Setting<Duration> TEE_TIMEOUT = packaged("TEE_TIMEOUT_SECONDS", seconds(1, MINUTE));
 
   static final Setting<SensitiveText> PRIVATE_KEY =
-      Setting.of("NODE_PRIVATE_KEY", ValueType.SECP256K1_KEY)
-          .shownAs(Sensitivity.SECRET)
-          .orNothing();
+      optional("NODE_PRIVATE_KEY", ValueType.SECP256K1_KEY).shownAs(Sensitivity.SECRET);
 
   static final Setting<Path> KEYSTORE =
       Setting.of("KMS_KEYSTORE_FILE", ValueType.FILE).orElse("nova-kms.p12").local();
 
   static final Setting<SensitiveText> KEYSTORE_PASSWORD =
-      Setting.of("KMS_KEYSTORE_PASSWORD", ValueType.PASSWORD.orNone("to do without"))
-          .shownAs(Sensitivity.SECRET)
-          .orNothing();
+      optional("KMS_KEYSTORE_PASSWORD", ValueType.PASSWORD.orNone("to do without"))
+          .shownAs(Sensitivity.SECRET);
 
   // The master secret.
 
   static final Setting<SensitiveText> SEED =
-      Setting.of("MASTER_SECRET_HEX", ValueType.SEED).shownAs(Sensitivity.SECRET).orNothing();
+      optional("MASTER_SECRET_HEX", ValueType.SEED).shownAs(Sensitivity.SECRET);
 
-  static final Setting<Boolean> ALLOW_SEED =
-      Setting.of("KMS_ALLOW_SEED", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> ALLOW_SEED = packaged("KMS_ALLOW_SEED", BOOLEAN);
 
   static final Setting<Boolean> GENERATE =
-      Setting.of("KMS_BOOTSTRAP", ValueType.WAIT_OR_GENERATE).orPackagedDefault().local();
+      packaged("KMS_BOOTSTRAP", either("wait", "generate")).local();
 
   static final Setting<Boolean> ASK_FOR_NEW_SECRET =
-      Setting.of("KMS_NEW_SECRET", ValueType.ACCEPT_OR_ASK).orPackagedDefault();
+      packaged("KMS_NEW_SECRET", either("accept", "ask"));
 
   static final Setting<Boolean> ASK_FOR_EMPTY_START =
-      Setting.of("KMS_EMPTY_START", ValueType.ACCEPT_OR_ASK).orPackagedDefault();
+      packaged("KMS_EMPTY_START", either("accept", "ask"));
 
   static final Setting<SecretHash> SECRET_ORIGIN =
-      Setting.of("KMS_SECRET_ORIGIN", ValueType.SECRET_HASH).orNothing();
+      optional("KMS_SECRET_ORIGIN", ValueType.SECRET_HASH);
 
   static final Setting<List<Custodian>> CUSTODIANS =
-      Setting.of("KMS_CUSTODIANS", ValueType.CUSTODIANS.orNone("to do without")).orNothing();
+      optional("KMS_CUSTODIANS", ValueType.CUSTODIANS.orNone("to do without"));
 
   static final Setting<Integer> CUSTODY_THRESHOLD =
-      Setting.of("KMS_CUSTODY_THRESHOLD", number(KmsConfig.Custody.LEAST, KmsConfig.Custody.MOST))
-          .orNothing();
+      optional("KMS_CUSTODY_THRESHOLD", number(KmsConfig.Custody.LEAST, KmsConfig.Custody.MOST));
 
   static final Setting<Boolean> POST_QUANTUM =
-      Setting.of("KMS_POST_QUANTUM", ValueType.PREFER_OR_REQUIRE).orPackagedDefault();
+      packaged("KMS_POST_QUANTUM", either("prefer", "require"));
 
-  static final Setting<Boolean> STRICT_TRUST =
-      Setting.of("KMS_TRUST", ValueType.DEFAULT_OR_STRICT).orPackagedDefault();
+  static final Setting<Boolean> STRICT_TRUST = packaged("KMS_TRUST", either("default", "strict"));
 
   static final Setting<Boolean> PEER_ATTESTATION =
-      Setting.of("KMS_PEER_ATTESTATION", ValueType.OBSERVE_OR_REQUIRE)
+      Setting.of("KMS_PEER_ATTESTATION", either("observe", "require"))
           .derived(
               values -> values.find(IN_ENCLAVE).map(enclave -> enclave ? "require" : "observe"));
 
   static final Setting<List<Measurement>> PEER_MEASUREMENTS =
-      Setting.of("KMS_PEER_MEASUREMENTS", ValueType.IMAGES).orNothing();
+      optional("KMS_PEER_MEASUREMENTS", ValueType.IMAGES);
 
-  static final Setting<Pcr> PEER_SIGNER =
-      Setting.of("KMS_PEER_SIGNER", ValueType.IMAGE_SIGNER).orNothing();
+  static final Setting<Pcr> PEER_SIGNER = optional("KMS_PEER_SIGNER", ValueType.IMAGE_SIGNER);
 
   static final Setting<List<Measurement>> PEER_PREDECESSORS =
-      Setting.of("KMS_PEER_PREDECESSORS", ValueType.IMAGES).orNothing();
+      optional("KMS_PEER_PREDECESSORS", ValueType.IMAGES);
 
   static final Setting<List<Measurement>> PEER_REFUSED =
-      Setting.of("KMS_PEER_REFUSED", ValueType.IMAGES).orNothing();
+      optional("KMS_PEER_REFUSED", ValueType.IMAGES);
 
   static final Setting<String> ATTESTATION_ROOT =
-      Setting.of("KMS_ATTESTATION_ROOT", ValueType.SHA256).orNothing();
+      optional("KMS_ATTESTATION_ROOT", ValueType.SHA256);
 
   // The heartbeat.
 
-  static final Setting<Duration> TICK =
-      Setting.of("KMS_NODE_TICK_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+  static final Setting<Duration> TICK = packaged("KMS_NODE_TICK_SECONDS", seconds(1, HOUR));
 
   static final Setting<Duration> LEASE =
       Setting.of("KMS_GATE_LEASE_SECONDS", seconds(2, DAY))
@@ -195,47 +184,43 @@ final class Settings {
   // The way out.
 
   static final Setting<HttpProxy> HTTPS_PROXY =
-      Setting.of("HTTPS_PROXY", ValueType.HTTP_PROXY)
+      optional("HTTPS_PROXY", ValueType.HTTP_PROXY)
           .alsoNamed("https_proxy")
-          .shownAs(Sensitivity.PROXY)
-          .orNothing();
+          .shownAs(Sensitivity.PROXY);
 
   static final Setting<HttpProxy> HTTP_PROXY =
-      Setting.of("HTTP_PROXY", ValueType.HTTP_PROXY)
+      optional("HTTP_PROXY", ValueType.HTTP_PROXY)
           .alsoNamed("http_proxy")
-          .shownAs(Sensitivity.PROXY)
-          .orNothing();
+          .shownAs(Sensitivity.PROXY);
 
   static final Setting<ProxyExceptions> NO_PROXY =
-      Setting.of("NO_PROXY", ValueType.PROXY_EXCEPTIONS).alsoNamed("no_proxy").orNothing().local();
+      optional("NO_PROXY", ValueType.PROXY_EXCEPTIONS).alsoNamed("no_proxy").local();
 
-  static final Setting<Path> CA_FILE =
-      Setting.of("KMS_CA_FILE", ValueType.FILE).orNothing().local();
+  static final Setting<Path> CA_FILE = optional("KMS_CA_FILE", ValueType.FILE).local();
 
   // The other nodes.
 
   static final Setting<Duration> PEER_CACHE_TTL =
-      Setting.of("PEER_CACHE_TTL_SECONDS", seconds(1, HOUR)).orPackagedDefault().live();
+      packaged("PEER_CACHE_TTL_SECONDS", seconds(1, HOUR)).live();
 
-  static final Setting<Boolean> ALLOW_PRIVATE_PEERS =
-      Setting.of("KMS_ALLOW_PRIVATE_PEERS", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> ALLOW_PRIVATE_PEERS = packaged("KMS_ALLOW_PRIVATE_PEERS", BOOLEAN);
 
   static final Setting<Duration> PEER_CONNECT_TIMEOUT =
-      Setting.of("PEER_CONNECT_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
+      packaged("PEER_CONNECT_TIMEOUT_SECONDS", seconds(1, MINUTE));
 
   static final Setting<Duration> PEER_REQUEST_TIMEOUT =
-      Setting.of("PEER_REQUEST_TIMEOUT_SECONDS", seconds(1, 5 * MINUTE)).orPackagedDefault();
+      packaged("PEER_REQUEST_TIMEOUT_SECONDS", seconds(1, 5 * MINUTE));
 
   // Replication.
 
   static final Setting<WriteConcern> WRITE_CONCERN =
-      Setting.of("KMS_WRITE_CONCERN", ValueType.WRITE_CONCERN).orPackagedDefault();
+      packaged("KMS_WRITE_CONCERN", ValueType.WRITE_CONCERN);
 
   static final Setting<Duration> WRITE_TIMEOUT =
-      Setting.of("KMS_WRITE_TIMEOUT_MS", millis(100, 10_000)).orPackagedDefault();
+      packaged("KMS_WRITE_TIMEOUT_MS", millis(100, 10_000));
 
   static final Setting<List<String>> CREATE_ONLY_KEYS =
-      Setting.of("KMS_CREATE_ONLY_KEYS", ValueType.KEY_PREFIXES).orPackagedDefault();
+      packaged("KMS_CREATE_ONLY_KEYS", ValueType.KEY_PREFIXES);
 
   static final Setting<Duration> SYNC_INTERVAL =
       Setting.of("SYNC_INTERVAL_SECONDS", seconds(1, DAY))
@@ -243,24 +228,21 @@ final class Settings {
           .orElse("60")
           .live();
 
-  static final Setting<Integer> SYNC_BATCH_SIZE =
-      Setting.of("SYNC_BATCH_SIZE", number(1, 100_000)).orPackagedDefault();
+  static final Setting<Integer> SYNC_BATCH_SIZE = packaged("SYNC_BATCH_SIZE", number(1, 100_000));
 
   static final Setting<Long> MAX_SYNC_PAYLOAD =
-      Setting.of("MAX_SYNC_PAYLOAD_BYTES", bytes(65_536L, 1024L * MIB)).orPackagedDefault();
+      packaged("MAX_SYNC_PAYLOAD_BYTES", bytes(65_536L, 1024L * MIB));
 
   static final Setting<Boolean> OPEN_WITHOUT_SNAPSHOT =
-      Setting.of("KMS_OPEN_WITHOUT_SNAPSHOT", ValueType.BOOLEAN).orPackagedDefault();
+      packaged("KMS_OPEN_WITHOUT_SNAPSHOT", BOOLEAN);
 
   // The key-value store.
 
   static final Setting<Long> MAX_APP_BYTES =
-      Setting.of("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).orPackagedDefault().live();
+      packaged("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).live();
 
   static final Setting<Map<AppId, Long>> APP_STORAGE_EXCEPTIONS =
-      Setting.of("KMS_APP_STORAGE_EXCEPTIONS", ValuesByApp.of(MAX_APP_BYTES.type()))
-          .orNothing()
-          .live();
+      optional("KMS_APP_STORAGE_EXCEPTIONS", ValuesByApp.of(MAX_APP_BYTES.type())).live();
 
   static final Setting<Long> MAX_STORE_BYTES =
       Setting.of("KMS_MAX_STORE_BYTES", bytes(1L, 1024L * 1024 * MIB))
@@ -275,54 +257,51 @@ final class Settings {
                       .map(store -> Long.toString(HeapShares.ofThisProcess().ofHistory(store))));
 
   static final Setting<Integer> MAX_VALUE_BYTES =
-      Setting.of("MAX_KV_VALUE_SIZE_BYTES", bytes(1, 64 * MIB)).orPackagedDefault();
+      packaged("MAX_KV_VALUE_SIZE_BYTES", bytes(1, 64 * MIB));
 
   static final Setting<Duration> TOMBSTONE_RETENTION =
-      Setting.of("TOMBSTONE_RETENTION_MS", millis(1_000, 365L * DAY * 1_000)).orPackagedDefault();
+      packaged("TOMBSTONE_RETENTION_MS", millis(1_000, 365L * DAY * 1_000));
 
   static final Setting<Duration> MAX_CLOCK_SKEW =
-      Setting.of("MAX_CLOCK_SKEW_MS", millis(0, HOUR * 1_000L)).orPackagedDefault();
+      packaged("MAX_CLOCK_SKEW_MS", millis(0, HOUR * 1_000L));
 
   // Callers.
 
-  static final Setting<Duration> POP_TIMEOUT =
-      Setting.of("POP_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+  static final Setting<Duration> POP_TIMEOUT = packaged("POP_TIMEOUT_SECONDS", seconds(1, HOUR));
 
-  static final Setting<Integer> MAX_NONCES =
-      Setting.of("MAX_NONCES", number(1, 1_000_000)).orPackagedDefault();
+  static final Setting<Integer> MAX_NONCES = packaged("MAX_NONCES", number(1, 1_000_000));
 
   static final Setting<Integer> RATE_LIMIT =
       Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("120").live();
 
   static final Setting<Integer> APP_RATE_LIMIT =
-      Setting.of("KMS_APP_RATE_LIMIT_PER_MINUTE", RATE_LIMIT.type()).orNothing().live();
+      optional("KMS_APP_RATE_LIMIT_PER_MINUTE", RATE_LIMIT.type()).live();
 
   static final Setting<Map<AppId, Integer>> APP_RATE_EXCEPTIONS =
-      Setting.of("KMS_APP_RATE_EXCEPTIONS", ValuesByApp.of(RATE_LIMIT.type())).orNothing().live();
+      optional("KMS_APP_RATE_EXCEPTIONS", ValuesByApp.of(RATE_LIMIT.type())).live();
 
   static final Setting<Integer> NONCE_RATE_LIMIT =
-      Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault().live();
+      packaged("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).live();
 
   static final Setting<Integer> PUBLIC_RATE_LIMIT =
-      Setting.of("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault().live();
+      packaged("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).live();
 
   static final Setting<List<AddressBlock>> TRUSTED_PROXIES =
-      Setting.of("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).orNothing().local();
+      optional("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).local();
 
   static final Setting<List<Wallet>> OPERATORS =
-      Setting.of("KMS_OPERATORS", ValueType.WALLETS).orNothing().live();
+      optional("KMS_OPERATORS", ValueType.WALLETS).live();
   static final Setting<List<Wallet>> BACKUP_OPERATORS =
-      Setting.of("KMS_BACKUP_OPERATORS", ValueType.WALLETS).orNothing().live();
+      optional("KMS_BACKUP_OPERATORS", ValueType.WALLETS).live();
 
-  static final Setting<Boolean> DEV_IDENTITY =
-      Setting.of("KMS_DEV_IDENTITY", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> DEV_IDENTITY = packaged("KMS_DEV_IDENTITY", BOOLEAN);
 
   static final Setting<Boolean> AUDIT_NAMES =
       Setting.of("KMS_AUDIT_NAMES", ValueType.PLAIN_OR_SHA256)
           .derived(values -> values.find(IN_ENCLAVE).map(enclave -> enclave ? "sha256" : "plain"));
 
   static final Setting<Boolean> AUDIT_SIGNATURES =
-      Setting.of("KMS_AUDIT_SIGNATURES", ValueType.BOOLEAN)
+      Setting.of("KMS_AUDIT_SIGNATURES", BOOLEAN)
           .derived(
               values ->
                   values
@@ -330,34 +309,30 @@ final class Settings {
                       .map(enclave -> !enclave && values.find(AUDIT_NAMES).orElse(false))
                       .map(String::valueOf));
 
-  static final Setting<Boolean> AUDIT_REQUIRED =
-      Setting.of("KMS_AUDIT_REQUIRED", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> AUDIT_REQUIRED = packaged("KMS_AUDIT_REQUIRED", BOOLEAN);
 
-  static final Setting<Path> AUDIT_LOG =
-      Setting.of("AUDIT_LOG", ValueType.FILE).orNothing().local();
+  static final Setting<Path> AUDIT_LOG = optional("AUDIT_LOG", ValueType.FILE).local();
 
   static final Setting<Long> AUDIT_LOG_BYTES =
-      Setting.of("KMS_AUDIT_LOG_BYTES", bytes((long) MIB, 1L << 40)).orPackagedDefault().local();
+      packaged("KMS_AUDIT_LOG_BYTES", bytes((long) MIB, 1L << 40)).local();
 
-  static final Setting<Boolean> AUDIT_STDOUT =
-      Setting.of("KMS_AUDIT_STDOUT", ValueType.BOOLEAN).orPackagedDefault().local();
+  static final Setting<Boolean> AUDIT_STDOUT = packaged("KMS_AUDIT_STDOUT", BOOLEAN).local();
 
   // Requests.
 
   static final Setting<Integer> MAX_BODY =
-      Setting.of("MAX_REQUEST_BODY_BYTES", bytes(1_024, 256 * MIB)).orPackagedDefault();
+      packaged("MAX_REQUEST_BODY_BYTES", bytes(1_024, 256 * MIB));
 
-  static final Setting<Boolean> CONSOLE =
-      Setting.of("KMS_CONSOLE", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> CONSOLE = packaged("KMS_CONSOLE", BOOLEAN);
 
   static final Setting<Duration> WARM_UP =
-      Setting.of("KMS_WARM_UP_SECONDS", seconds(0, MINUTE)).orPackagedDefault().local();
+      packaged("KMS_WARM_UP_SECONDS", seconds(0, MINUTE)).local();
 
   static final Setting<Duration> BODY_TIMEOUT =
-      Setting.of("KMS_BODY_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+      packaged("KMS_BODY_TIMEOUT_SECONDS", seconds(1, HOUR));
 
   static final Setting<Duration> ANSWER_TIMEOUT =
-      Setting.of("KMS_ANSWER_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+      packaged("KMS_ANSWER_TIMEOUT_SECONDS", seconds(1, HOUR));
 
   static final Setting<Long> REQUEST_MEMORY =
       Setting.of("KMS_REQUEST_MEMORY_BYTES", bytes(16L * MIB, 1L << 40))
@@ -366,14 +341,13 @@ final class Settings {
 
   // Metrics.
 
-  static final Setting<Boolean> METRICS =
-      Setting.of("KMS_METRICS", ValueType.BOOLEAN).orPackagedDefault();
+  static final Setting<Boolean> METRICS = packaged("KMS_METRICS", BOOLEAN);
 
   static final Setting<List<AddressBlock>> METRICS_ALLOW =
-      Setting.of("KMS_METRICS_ALLOW", ValueType.ADDRESS_BLOCKS).orPackagedDefault().local();
+      packaged("KMS_METRICS_ALLOW", ValueType.ADDRESS_BLOCKS).local();
 
   static final Setting<SensitiveText> METRICS_TOKEN =
-      Setting.of("KMS_METRICS_TOKEN", ValueType.TOKEN).shownAs(Sensitivity.SECRET).orNothing();
+      optional("KMS_METRICS_TOKEN", ValueType.TOKEN).shownAs(Sensitivity.SECRET);
 
   /** Every setting, in the order in which they stand here, which is that of the documentation. */
   static final List<Setting<?>> ALL =

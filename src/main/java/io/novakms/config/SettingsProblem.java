@@ -23,10 +23,7 @@ public record SettingsProblem(String summary, String detail) {
   }
 
   private static String withoutValue(ConfigError fault) {
-    return fault.setting()
-        + fault
-            .shown()
-            .map(any -> " is not valid (allowed: " + fault.allowed() + ")")
-            .orElse(" is not set");
+    String invalid = " is not valid (allowed: " + fault.allowed() + ")";
+    return fault.setting() + (fault.shown().isPresent() ? invalid : " is not set");
   }
 }

@@ -31,11 +31,7 @@ final class SmallSizes {
   }
 
   private static String warning(String name, String number) {
-    return name
-        + ": "
-        + number
-        + " has no unit, so the limit is "
-        + number
-        + " bytes. Add KB, MB or GB, or B if you mean bytes";
+    return "%s: %s has no unit, so the limit is %s bytes. Add KB, MB or GB, or B if you mean bytes"
+        .formatted(name, number, number);
   }
 }

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
@@ -25,14 +24,11 @@ record Sources(List<ConfigSource> ordered, Optional<NodeFile> file, EmptyValues 
 
   /** Returns the sources of {@code server}, of which only the system properties can change. */
   static Sources of(Config server, EmptyValues empty) {
-    return new Sources(
-        StreamSupport.stream(server.getConfigSources().spliterator(), false)
-            .map(
-                source ->
-                    source.getOrdinal() == SYSTEM_PROPERTIES ? source : new FrozenSource(source))
-            .toList(),
-        Optional.empty(),
-        empty);
+    List<ConfigSource> sources = new ArrayList<>();
+    for (ConfigSource source : server.getConfigSources()) {
+      sources.add(source.getOrdinal() == SYSTEM_PROPERTIES ? source : new FrozenSource(source));
+    }
+    return new Sources(List.copyOf(sources), Optional.empty(), empty);
   }
 
   /** Returns the server's sources with {@code other} as the node's file. */

@@ -19,14 +19,14 @@ final class StrictTrust {
     require(Settings.IN_ENCLAVE, true, "only an enclave hides the secret from its operator");
     if (!values.find(Settings.PEER_ATTESTATION).orElse(true)) {
       gap(Settings.PEER_ATTESTATION, "only `require`", "any registered node would get the secret");
-      if (!isSet(Settings.PEER_SIGNER) && !isSet(Settings.CUSTODIANS)) {
+      if (!values.isSet(Settings.PEER_SIGNER) && !values.isSet(Settings.CUSTODIANS)) {
         gap(
             Settings.PEER_SIGNER,
             "a certificate, unless KMS_CUSTODIANS is set,",
             "no later image could get the secret");
       }
     }
-    if (!isSet(Settings.SECRET_ORIGIN)) {
+    if (!values.isSet(Settings.SECRET_ORIGIN)) {
       gap(
           Settings.SECRET_ORIGIN,
           "the hash on the chain",
@@ -65,16 +65,12 @@ final class StrictTrust {
   }
 
   private void forbid(Setting<?> setting, String why) {
-    if (isSet(setting)) {
+    if (values.isSet(setting)) {
       gap(setting, "no value", why);
     }
   }
 
   private void gap(Setting<?> setting, String allowed, String why) {
     gaps.put(setting, allowed + LEVEL + why);
-  }
-
-  private boolean isSet(Setting<?> setting) {
-    return values.raw(setting).filter(value -> value.origin().isSet()).isPresent();
   }
 }

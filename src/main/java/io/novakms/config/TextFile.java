@@ -43,11 +43,7 @@ public final class TextFile {
 
     /** Returns the message for a {@code file} of settings, keys or passwords, with the line. */
     public String messageFor(Object file) {
-      return file
-          + ", line "
-          + line
-          + ": "
-          + getMessage()
+      return "%s, line %s: %s".formatted(file, line, getMessage())
           + ". To keep a path, password or seed that release 1.11.0 has read from it,"
           + " write U+FFFD for each invalid byte";
     }

@@ -4,7 +4,6 @@ import static io.novakms.config.InvalidValueException.require;
 
 import io.novakms.diagnostics.LogLevels;
 import java.lang.System.Logger.Level;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,20 +35,9 @@ final class TypedLogLevels {
       new ValueType<>(
           "LOGGER=LEVEL, separated by commas; LOGGER: `io.novakms` or one of its loggers; LEVEL:"
               + " `DEBUG`, `INFO`, `WARNING`, `ERROR` or `OFF`",
-          TypedLogLevels::parse,
-          TypedText::unquoted);
+          text -> new LogLevels(TypedText.pairs(text, TypedLogLevels::entry, "")));
 
   private TypedLogLevels() {}
-
-  private static LogLevels parse(String text) {
-    Map<String, Level> levels = new HashMap<>();
-    for (Map.Entry<String, Level> entry : TypedText.entries(text, TypedLogLevels::entry)) {
-      require(
-          levels.put(entry.getKey(), entry.getValue()) == null,
-          entry.getKey() + " is listed twice");
-    }
-    return new LogLevels(levels);
-  }
 
   private static Map.Entry<String, Level> entry(String text) {
     String[] parts = text.split("[=:]", -1);

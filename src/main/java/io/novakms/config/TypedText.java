@@ -3,8 +3,11 @@ package io.novakms.config;
 import static io.novakms.config.InvalidValueException.require;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -57,14 +60,11 @@ public final class TypedText {
   public static String unquoted(String text) {
     String stripped = stripped(text);
     Matcher quoted = QUOTED.matcher(stripped);
-    return quoted.matches()
-        ? Stream.of(1, 2, 3)
-            .map(quoted::group)
-            .filter(group -> group != null)
-            .findFirst()
-            .map(TypedText::stripped)
-            .orElseThrow()
-        : COMMENT.matcher(stripped).replaceFirst("");
+    if (!quoted.matches()) {
+      return COMMENT.matcher(stripped).replaceFirst("");
+    }
+    return stripped(
+        Stream.of(1, 2, 3).map(quoted::group).filter(Objects::nonNull).findAny().orElseThrow());
   }
 
   /**
@@ -97,13 +97,23 @@ public final class TypedText {
       } catch (IllegalArgumentException e) {
         String why =
             e instanceof InvalidValueException ? e.getMessage() : "it is not an allowed value";
-        throw entries.size() == 1
-            ? new InvalidValueException(why)
-            : new InvalidValueException(
-                "entry " + (values.size() + 1) + " of " + entries.size() + " is wrong: " + why);
+        String which = "entry " + (values.size() + 1) + " of " + entries.size() + " is wrong: ";
+        throw new InvalidValueException(entries.size() == 1 ? why : which + why);
       }
     }
     return values;
+  }
+
+  /** Reads {@link #entries} whose keys must differ. An error names a key after {@code prefix}. */
+  static <K, V> Map<K, V> pairs(
+      String text, Function<String, Map.Entry<K, V>> parser, String prefix) {
+    Map<K, V> pairs = new HashMap<>();
+    for (Map.Entry<K, V> pair : entries(text, parser)) {
+      require(
+          pairs.put(pair.getKey(), pair.getValue()) == null,
+          prefix + pair.getKey() + " is listed twice");
+    }
+    return pairs;
   }
 
   /** Returns whether {@code text} is the word with which an operator does without a setting. */

@@ -38,14 +38,11 @@ final class UnknownSettings {
 
   private final Set<String> known = new LinkedHashSet<>();
 
-  UnknownSettings(List<Setting<?>> settings) {
+  UnknownSettings() {
     known.add(Profiles.VARIABLE);
     // On Kubernetes, the backup job reads this from the nodes' settings.
     known.add("KMS_BACKUP_MAX_AGE_DAYS");
-    for (Setting<?> setting : settings) {
-      known.add(setting.name());
-      setting.alias().ifPresent(known::add);
-    }
+    Settings.ALL.stream().flatMap(Setting::names).forEach(known::add);
   }
 
   /** Returns an entry for each unknown setting, by name. Their values are not shown. */
@@ -94,11 +91,7 @@ final class UnknownSettings {
     return !OF_SERVERS.contains(name)
         && !typed.endsWith("PROXY")
         && !typed.contains(".")
-        && known.stream().anyMatch(near -> isWithin(typed.length() / SURE, typed, near));
-  }
-
-  private static boolean isWithin(int letters, String a, String b) {
-    return Spelling.isWithin(letters, a, b);
+        && known.stream().anyMatch(near -> Spelling.isWithin(typed.length() / SURE, typed, near));
   }
 
   /** Names count only as they are written, though shells and editors of files have other habits. */

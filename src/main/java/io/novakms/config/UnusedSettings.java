@@ -126,6 +126,7 @@ final class UnusedSettings {
   }
 
   private List<IgnoredSetting> outsideEnvironment(String name) {
+    String remedy = " has no effect; set it in server.env, or in the environment of Payara Micro";
     List<String> inEnvironment =
         sources.stream()
             .filter(source -> source.getOrdinal() == ENVIRONMENT)
@@ -135,13 +136,7 @@ final class UnusedSettings {
         // The scripts that configure and start a server read the node's file too.
         .filter(source -> !(source instanceof NodeFile) && !text(source, name).isEmpty())
         .filter(source -> !inEnvironment.contains(text(source, name)))
-        .map(
-            source ->
-                name
-                    + " in "
-                    + place(source)
-                    + " has no effect; set it in server.env, or in the environment of Payara Micro")
-        .map(warning -> new IgnoredSetting(name, warning))
+        .map(source -> IgnoredSetting.of(name, " in " + place(source) + remedy))
         .toList();
   }
 

@@ -52,20 +52,16 @@ record ValueType<T>(
 
   static final ValueType<Boolean> BOOLEAN = new ValueType<>("`true` or `false`", TypedText::isOn);
 
-  static final ValueType<Boolean> WAIT_OR_GENERATE =
-      new ValueType<>("`wait` or `generate`", text -> either(text, "generate", "wait"));
-
-  static final ValueType<Boolean> ACCEPT_OR_ASK =
-      new ValueType<>("`accept` or `ask`", text -> either(text, "ask", "accept"));
-
   static final ValueType<SecretHash> SECRET_HASH =
-      new ValueType<>("a master secret's hash as 64 hex digits, not zero", ValueType::secretHash);
+      new ValueType<>(
+          "a master secret's hash as 64 hex digits, not zero",
+          text -> SecretHash.of(nonZero(text, SecretHash.BYTES)));
 
   static final ValueType<WriteConcern> WRITE_CONCERN =
       new ValueType<>("`local`, `one`, `majority` or `all`", ValueType::writeConcern);
 
   static final ValueType<Boolean> PLAIN_OR_SHA256 =
-      new ValueType<>("`plain` or `sha256`", text -> either(text, "plain", "sha256"));
+      new ValueType<>("`plain` or `sha256`", text -> isYes(text, "plain", "sha256"));
 
   static final ValueType<URI> HTTP_URL =
       new ValueType<>(
@@ -85,7 +81,9 @@ record ValueType<T>(
           ValueType::baseUrl);
 
   static final ValueType<Wallet> CONTRACT =
-      new ValueType<>("an address: 40 hex digits, not all zero", ValueType::contract);
+      new ValueType<>(
+          "an address: 40 hex digits, not all zero",
+          text -> Wallet.of(nonZero(text, Wallet.BYTES)));
 
   static final ValueType<List<Wallet>> WALLETS =
       new ValueType<>(
@@ -148,15 +146,6 @@ record ValueType<T>(
               + " its SubjectPublicKeyInfo (120 bytes) or uncompressed point (97 bytes); or, as `custodian new-key` prints it, a hybrid key",
           ValueType::custodians);
 
-  static final ValueType<Boolean> PREFER_OR_REQUIRE =
-      new ValueType<>("`prefer` or `require`", text -> either(text, "require", "prefer"));
-
-  static final ValueType<Boolean> OBSERVE_OR_REQUIRE =
-      new ValueType<>("`observe` or `require`", text -> either(text, "require", "observe"));
-
-  static final ValueType<Boolean> DEFAULT_OR_STRICT =
-      new ValueType<>("`default` or `strict`", text -> either(text, "strict", "default"));
-
   static final ValueType<List<Measurement>> IMAGES =
       new ValueType<>(
           "PCR0:PCR1:PCR2 of each image, each of 96 hex digits, separated by commas; or the JSON that"
@@ -175,7 +164,7 @@ record ValueType<T>(
       new ValueType<>(
           "beginnings of keys, separated by commas; `none` for none", ValueType::keyPrefixes);
 
-  private ValueType(String allowed, Function<String, T> parser) {
+  ValueType(String allowed, Function<String, T> parser) {
     this(allowed, parser, TypedText::unquoted);
   }
 
@@ -201,6 +190,11 @@ record ValueType<T>(
   /** The value that {@code text}, which is cleaned, stands for. */
   T parse(String text) {
     return parser.apply(text);
+  }
+
+  /** Returns the type of a choice between two words, whose value is true for {@code yes}. */
+  static ValueType<Boolean> either(String no, String yes) {
+    return new ValueType<>("`" + no + "` or `" + yes + "`", text -> isYes(text, yes, no));
   }
 
   static ValueType<Integer> number(int least, int most) {
@@ -259,14 +253,14 @@ record ValueType<T>(
         .orElseThrow(() -> new IllegalArgumentException("not allowed"));
   }
 
-  private static boolean either(String text, String yes, String no) {
+  private static boolean isYes(String text, String yes, String no) {
     String lower = text.toLowerCase(Locale.ROOT);
     requireAllowed(lower.equals(yes) || lower.equals(no));
     return lower.equals(yes);
   }
 
   private static List<URI> httpUrls(String text) {
-    List<URI> urls = TypedText.entries(text, TypedUrl::parse);
+    List<URI> urls = TypedUrl.parseList(text);
     require(urls.size() <= MAX_URLS, "there are " + urls.size());
     // One that is asked twice would have two votes.
     List<String> providers = urls.stream().map(ValueType::provider).toList();
@@ -303,12 +297,6 @@ record ValueType<T>(
     return new SensitiveText(text);
   }
 
-  private static Wallet contract(String text) {
-    byte[] address = hex(text, Wallet.BYTES);
-    require(new BigInteger(1, address).signum() != 0, "it is zero");
-    return Wallet.of(address);
-  }
-
   private static AppId servedApp(String text) {
     AppId app = AppId.parse(text);
     requireAllowed(!app.equals(AppId.CLUSTER));
@@ -321,11 +309,8 @@ record ValueType<T>(
     require(
         digits < 2 * SECRET_BYTES
             || (digits % (2 * SECRET_BYTES) == 0 && generations <= MAX_GENERATIONS),
-        "it has "
-            + digits
-            + " digits, not 64 for each of 1 to "
-            + MAX_GENERATIONS
-            + " generations");
+        "it has %s digits, not 64 for each of 1 to %s generations"
+            .formatted(digits, MAX_GENERATIONS));
     byte[] bytes = hex(text, generations * SECRET_BYTES);
     for (int generation = 0; generation < generations; generation++) {
       require(
@@ -342,10 +327,10 @@ record ValueType<T>(
   }
 
   /** Says what is wrong with a text that may have to be hidden. */
-  private static SecretHash secretHash(String text) {
-    byte[] hash = hex(text, SecretHash.BYTES);
-    require(new BigInteger(1, hash).signum() > 0, "it is zero");
-    return SecretHash.of(hash);
+  private static byte[] nonZero(String text, int bytes) {
+    byte[] value = hex(text, bytes);
+    require(new BigInteger(1, value).signum() > 0, "it is zero");
+    return value;
   }
 
   private static byte[] hex(String text, int bytes) {

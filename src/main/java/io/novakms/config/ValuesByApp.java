@@ -3,7 +3,6 @@ package io.novakms.config;
 import static io.novakms.config.InvalidValueException.require;
 
 import io.novakms.model.AppId;
-import java.util.HashMap;
 import java.util.Map;
 
 /** Reads a setting that gives some apps a value of their own, such as {@code 7=100MB,9=1MB}. */
@@ -14,18 +13,7 @@ final class ValuesByApp {
   static <T> ValueType<Map<AppId, T>> of(ValueType<T> each) {
     return new ValueType<>(
         "APP_ID=LIMIT, separated by commas; LIMIT: " + each.allowed(),
-        text -> parse(text, each),
-        TypedText::unquoted);
-  }
-
-  private static <T> Map<AppId, T> parse(String text, ValueType<T> each) {
-    Map<AppId, T> values = new HashMap<>();
-    for (Map.Entry<AppId, T> entry : TypedText.entries(text, one -> entry(one, each))) {
-      require(
-          values.put(entry.getKey(), entry.getValue()) == null,
-          "app " + entry.getKey() + " is listed twice");
-    }
-    return values;
+        text -> TypedText.pairs(text, one -> entry(one, each), "app "));
   }
 
   private static <T> Map.Entry<AppId, T> entry(String text, ValueType<T> each) {
