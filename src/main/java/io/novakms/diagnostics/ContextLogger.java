@@ -1,6 +1,7 @@
 package io.novakms.diagnostics;
 
 import java.util.ResourceBundle;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +32,7 @@ record ContextLogger(System.Logger target) implements System.Logger {
   public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
     Level actual = LogContext.level(level, message, thrown);
     if (isLoggable(actual)) {
-      Level passed = passedOn(actual);
-      String text = mark(actual, passed) + inContext(message);
-      LogContext.output().write(() -> target.log(passed, bundle, text, thrown));
+      write(actual, message, (passed, text) -> target.log(passed, bundle, text, thrown));
     }
   }
 
@@ -41,20 +40,16 @@ record ContextLogger(System.Logger target) implements System.Logger {
   public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
     Level actual = LogContext.level(level, format, null);
     if (isLoggable(actual)) {
-      Level passed = passedOn(actual);
-      String text = mark(actual, passed) + inContext(format);
       Object[] fixed =
           parameters == null ? null : Stream.of(parameters).map(ContextLogger::fixed).toArray();
-      LogContext.output().write(() -> target.log(passed, bundle, text, fixed));
+      write(actual, format, (passed, text) -> target.log(passed, bundle, text, fixed));
     }
   }
 
-  private Level passedOn(Level level) {
-    return level == Level.DEBUG && !target.isLoggable(level) ? Level.INFO : level;
-  }
-
-  private static String mark(Level level, Level passed) {
-    return level == passed ? "" : level + " ";
+  private void write(Level level, String message, BiConsumer<Level, String> log) {
+    Level passed = level == Level.DEBUG && !target.isLoggable(level) ? Level.INFO : level;
+    String text = (level == passed ? "" : level + " ") + inContext(message);
+    LogContext.output().write(() -> log.accept(passed, text));
   }
 
   /** Another thread formats the line, and must not need a lock that the caller holds. */

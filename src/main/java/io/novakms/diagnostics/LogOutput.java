@@ -20,9 +20,9 @@ public interface LogOutput {
         }
 
         @Override
-        public boolean publish(Logger logger, List<LogRecord> lines) {
+        public BooleanSupplier enqueue(Logger logger, List<LogRecord> lines) {
           lines.forEach(logger::log);
-          return true;
+          return () -> true;
         }
 
         @Override
@@ -43,20 +43,12 @@ public interface LogOutput {
   void write(Runnable line);
 
   /**
-   * Logs {@code lines} to {@code logger}.
+   * Logs {@code lines} to {@code logger}. Lines are written in the order of the calls.
    *
-   * @return whether they are known to be written. After false, they may still be written later
+   * @return waits for them, and says whether they are known to be written. After false, they may
+   *     still be written later
    */
-  boolean publish(Logger logger, List<LogRecord> lines);
-
-  /**
-   * Like {@link #publish}, but leaves the wait to the caller. Lines are written in the order of the
-   * calls.
-   */
-  default BooleanSupplier enqueue(Logger logger, List<LogRecord> lines) {
-    boolean isWritten = publish(logger, lines);
-    return () -> isWritten;
-  }
+  BooleanSupplier enqueue(Logger logger, List<LogRecord> lines);
 
   /** Returns the current state, without waiting. */
   Status status();

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * @param prefix how many leading bits the addresses share: 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record AddressBlock(InetAddress network, int prefix) {
-  // The JDK would look up what begins with a dot as a name.
-  private static final Pattern IPV6 = Pattern.compile("(?!\\.)[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+  // The JDK also accepts brackets and a zone.
+  private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
   private static final Pattern PREFIX = Pattern.compile("0|[1-9][0-9]{0,2}");
   private static final int LONGEST_LITERAL = 45;
 
@@ -63,42 +63,20 @@ public record AddressBlock(InetAddress network, int prefix) {
    * @throws IllegalArgumentException where {@code literal} is null or anything else, such as a name
    */
   public static InetAddress parseAddress(String literal) {
-    if (literal == null || literal.length() > LONGEST_LITERAL) {
-      throw notAnAddress(null);
-    }
-    try {
-      // With a colon it can only be a literal: the JDK asks no resolver.
-      return literal.indexOf(':') >= 0 && IPV6.matcher(literal).matches()
-          ? InetAddress.getByName(literal)
-          : InetAddress.getByAddress(octets(literal));
-    } catch (UnknownHostException e) {
-      throw notAnAddress(e);
-    }
-  }
-
-  /** Without a regular expression: behind a front each request brings an address. */
-  private static byte[] octets(String literal) {
-    String[] parts = literal.split("\\.", -1);
-    byte[] octets = new byte[4];
-    if (parts.length != octets.length) {
-      throw notAnAddress(null);
-    }
-    for (int i = 0; i < octets.length; i++) {
+    if (literal != null && literal.length() <= LONGEST_LITERAL) {
       try {
-        octets[i] = (byte) Integer.parseInt(parts[i]);
-      } catch (NumberFormatException e) {
-        // Not as the cause: it quotes what a stranger sent.
-        throw notAnAddress(null);
-      }
-      if (!parts[i].equals(Integer.toString(Byte.toUnsignedInt(octets[i])))) {
-        throw notAnAddress(null);
+        InetAddress address = InetAddress.ofLiteral(literal);
+        // The JDK also accepts fewer than four parts, and leading zeros.
+        if (literal.contains(":")
+            ? IPV6.matcher(literal).matches()
+            : literal.equals(address.getHostAddress())) {
+          return address;
+        }
+      } catch (IllegalArgumentException e) {
+        // It must not be the cause, because it quotes what a stranger sent.
       }
     }
-    return octets;
-  }
-
-  private static IllegalArgumentException notAnAddress(Throwable cause) {
-    return new IllegalArgumentException("not an IP address", cause);
+    throw new IllegalArgumentException("not an IP address");
   }
 
   /** Whether {@code address} lies in this block; never across IPv4 and IPv6. */
@@ -122,7 +100,7 @@ public record AddressBlock(InetAddress network, int prefix) {
     }
     byte[] bytes = address.getAddress();
     for (int i = 0; i < bytes.length; i++) {
-      int kept = Math.max(0, Math.min(8, prefix - 8 * i));
+      int kept = Math.clamp(prefix - 8 * i, 0, 8);
       bytes[i] &= (byte) (0xff00 >> kept);
     }
     try {

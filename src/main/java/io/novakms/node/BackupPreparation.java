@@ -108,11 +108,9 @@ public final class BackupPreparation {
    * @throws KmsException UNAVAILABLE if this process has never verified one
    */
   public VerifiedSecret lastVerifiedSecret() {
-    return local
-        .gate()
-        .lastVerifiedSecret()
-        .or(local.secret()::lastVerified)
-        .orElseGet(() -> local.gate().serving().secret());
+    Optional<VerifiedSecret> last =
+        local.gate().lastVerifiedSecret().or(local.secret()::lastVerified);
+    return last.orElseGet(() -> local.gate().serving().secret());
   }
 
   /**
@@ -215,11 +213,8 @@ public final class BackupPreparation {
       Map<Wallet, HeldRecords> responses = new ConcurrentSkipListMap<>();
       List<CompletableFuture<?>> requests = new ArrayList<>();
       for (Peer peer : peers.peers()) {
-        requests.add(
-            noted(
-                peer,
-                () -> cluster.outage().ask(secret, peer),
-                held -> responses.put(peer.wallet(), held)));
+        Consumer<HeldRecords> keep = held -> responses.put(peer.wallet(), held);
+        requests.add(noted(peer, () -> cluster.outage().ask(secret, peer), keep));
       }
       await(allOf(requests));
       Set<Wallet> equal = new HashSet<>(merged.keySet());
@@ -308,7 +303,7 @@ public final class BackupPreparation {
     }
 
     private void pull(Peer peer) throws InterruptedException {
-      PullReport report = cluster.snapshots().pull(secret, peer, left());
+      PullReport report = cluster.snapshots().pull(secret, peer, context.ticker().until(deadline));
       if (report.complete() && report.rejected() == 0) {
         problems.remove(peer.wallet());
       } else {
@@ -334,15 +329,11 @@ public final class BackupPreparation {
 
     private boolean await(CompletableFuture<?> future) throws InterruptedException {
       try {
-        context.scheduler().await(future, left());
+        context.scheduler().await(future, context.ticker().until(deadline));
         return true;
       } catch (ExecutionException | TimeoutException e) {
         return false;
       }
-    }
-
-    private Duration left() {
-      return Duration.ofNanos(Math.max(0, deadline - context.ticker().nanos()));
     }
 
     private String describe(String rule) {

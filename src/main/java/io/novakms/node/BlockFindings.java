@@ -32,30 +32,26 @@ public final class BlockFindings {
   /** Returns a finding if there are fewer than half of the confirmations that suit the chain. */
   static Optional<Finding> confirmations(Duration measured, int confirmations) {
     BlockInterval interval = rounded(measured);
-    if (confirmations == 0 || confirmations * 2L >= interval.confirmations()) {
-      return Optional.empty();
-    }
+
     Duration covered = interval.time().multipliedBy(confirmations);
-    return Optional.of(
-        Finding.warning(
+    return Finding.warning(
             "few_confirmations",
             pace(interval) + ", so CHAIN_CONFIRMATIONS covers only " + seconds(covered) + " s.",
             "The node acts on blocks that a short reorganization can undo.",
-            "Set CHAIN_CONFIRMATIONS=" + interval.confirmations() + APPLY));
+            "Set CHAIN_CONFIRMATIONS=" + interval.confirmations() + APPLY)
+        .onlyIf(confirmations != 0 && confirmations * 2L < interval.confirmations());
   }
 
   /** Returns a finding if one missed block would exceed the maximum age. */
   static Optional<Finding> maxAge(Duration measured, Duration maxAge) {
     BlockInterval interval = rounded(measured);
-    if (maxAge.isZero() || maxAge.compareTo(interval.time().multipliedBy(MIN_AGE_BLOCKS)) > 0) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        Finding.warning(
+    Duration tooShort = interval.time().multipliedBy(MIN_AGE_BLOCKS);
+    return Finding.warning(
             "short_max_block_age",
             pace(interval) + ", but CHAIN_MAX_AGE_SECONDS is " + maxAge.toSeconds() + ".",
             "If the chain misses one block, the node can't read it until the next one.",
-            "Set CHAIN_MAX_AGE_SECONDS=" + interval.maxAge().toSeconds() + APPLY));
+            "Set CHAIN_MAX_AGE_SECONDS=" + interval.maxAge().toSeconds() + APPLY)
+        .onlyIf(!maxAge.isZero() && maxAge.compareTo(tooShort) <= 0);
   }
 
   private static BlockInterval rounded(Duration measured) {

@@ -131,11 +131,8 @@ public final class ClusterFindings {
 
     /** Returns whether it may have its data, but does not serve the other members. */
     private boolean isAbsent() {
-      return state == State.DOWN
-          || state == State.CLOSED
-              && Reason.of(reason)
-                  .filter(known -> known.isLossOfData() || known == Reason.DRAINED)
-                  .isEmpty();
+      boolean hasLoss = Reason.of(reason).filter(Reason::isLossOfData).isPresent();
+      return state == State.DOWN || state == State.CLOSED && !hasLoss && !isDrained();
     }
 
     private String fault() {
@@ -167,14 +164,8 @@ public final class ClusterFindings {
 
   private List<Finding> all() {
     List<Finding> found = new ArrayList<>();
-    List<Member> failed =
-        in(
-            State.CLOSED,
-            State.DOWN,
-            State.WITHOUT_DATA,
-            State.DISK_FAULT,
-            State.REFUSING,
-            State.REFUSING_APPS);
+    Set<State> notFailed = Set.of(State.SERVING, State.CATCHING_UP, State.UNKNOWN);
+    List<Member> failed = members.stream().filter(one -> !notFailed.contains(one.state())).toList();
     List<Member> unknown = in(State.UNKNOWN);
     List<Member> behind = in(State.CATCHING_UP);
     int spare = members.size() - failed.size() - needed;
@@ -316,17 +307,12 @@ public final class ClusterFindings {
     String writes = isWeak() ? "conditional writes and payments" : "writes";
     if (spare < 0) {
       String plain = forReads(spare) < 0 ? "Writes and reads" : "Writes";
-      return (isWeak() ? "Conditional writes and payments" : plain)
-          + " fail, because they need "
-          + needed
-          + " of "
-          + members.size()
-          + " members.";
+      String failing = isWeak() ? "Conditional writes and payments" : plain;
+      return failing + " fail, because they need " + needed + " of " + members.size() + " members.";
     }
+    String end = forReads(spare) == 0 && !isWeak() ? " and reads." : ".";
     return spare == 0
-        ? "One more failure stops "
-            + writes
-            + (forReads(spare) == 0 && !isWeak() ? " and reads." : ".")
+        ? "One more failure stops " + writes + end
         : spare + 1 + " more failures stop " + writes + ".";
   }
 

@@ -48,11 +48,11 @@ public final class ClusterRestore {
   public record Result(DrainResult delivery, Optional<String> problem) {}
 
   /** Creates the restore of a node. */
-  public ClusterRestore(LossConsent.Local local, OtherMembers cluster, LossConsent consent) {
-    this.trust = local.trust();
-    this.gate = local.gate();
-    this.maintenance = local.maintenance();
-    this.cluster = cluster;
+  public ClusterRestore(LossConsent consent) {
+    this.trust = consent.local().trust();
+    this.gate = consent.local().gate();
+    this.maintenance = consent.local().maintenance();
+    this.cluster = consent.members();
     this.consent = consent;
     this.context = cluster.context();
   }
@@ -84,8 +84,7 @@ public final class ClusterRestore {
       return true;
     }
     afterTheirReports(
-        context.ticker().nanos() + REPORT_TIME.toNanos(),
-        (secret, peer) -> CompletableFuture.completedFuture(null));
+        new Patience(context, REPORT_TIME), (_, _) -> CompletableFuture.completedFuture(null));
     return waitingMembers().isPresent();
   }
 
@@ -101,25 +100,25 @@ public final class ClusterRestore {
     if (!backup.replacesLostData()) {
       return new Result(maintenance.pushNow(time), trust.problem());
     }
-    long end = context.ticker().nanos() + time.toNanos();
+    Patience limit = new Patience(context, time);
     try {
       // The damaged members get the restored records here, which can take as long as the push.
       consent.salvage(time).salvageAll();
     } catch (KmsException e) {
-      return new Result(maintenance.pushNow(left(end)), Optional.of(e.getMessage()));
+      return new Result(maintenance.pushNow(limit.left()), Optional.of(e.getMessage()));
     }
-    long patience = context.ticker().nanos() + (trust.isLost() ? MAJORITY_TIME.toNanos() : 0);
+    Patience majority = new Patience(context, trust.isLost() ? MAJORITY_TIME : Duration.ZERO);
     trust.apply(new TrustEvent.Restored(Optional.empty(), trust.current().currentLoss()));
     awaitOpening();
     // Members acknowledge no push until their loss has ended.
-    recoverMembers(end);
-    DrainResult delivery = maintenance.pushNow(left(end));
-    while (delivery.notReplicated() > 0 && mayWait(patience)) {
-      await(new CompletableFuture<>(), MAJORITY_POLL);
-      recoverMembers(end);
-      delivery = maintenance.pushNow(left(end));
+    recoverMembers(limit);
+    DrainResult delivery = maintenance.pushNow(limit.left());
+    while (delivery.notReplicated() > 0 && majority.hasTime()) {
+      majority.pause(MAJORITY_POLL);
+      recoverMembers(limit);
+      delivery = maintenance.pushNow(limit.left());
     }
-    recoverMembers(end);
+    recoverMembers(limit);
     trust.awaitConsentStored();
     return new Result(delivery, trust.problem().or(this::waitingMembers));
   }
@@ -128,35 +127,31 @@ public final class ClusterRestore {
    * Runs ticks until they open the gate, for up to 20 seconds, if a restore has just allowed it.
    */
   public void awaitOpening() {
-    long end = context.ticker().nanos() + OPENING_TIME.toNanos();
-    while (trust.followGate().isRestored() && mayWait(end)) {
+    Patience opening = new Patience(context, OPENING_TIME);
+    while (trust.followGate().isRestored() && opening.hasTime()) {
       maintenance.tickNow();
-      await(new CompletableFuture<>(), OPENING_POLL);
+      opening.pause(OPENING_POLL);
     }
   }
 
-  private void recoverMembers(long end) {
-    afterTheirReports(end, (secret, peer) -> recover(secret, peer, end));
+  private void recoverMembers(Patience limit) {
+    afterTheirReports(limit, (secret, peer) -> recover(secret, peer, limit));
   }
 
   /** Asks each member for its present loss, and then runs {@code step} with it. */
   private void afterTheirReports(
-      long end, BiFunction<VerifiedSecret, Peer, CompletableFuture<?>> step) {
+      Patience limit, BiFunction<VerifiedSecret, Peer, CompletableFuture<?>> step) {
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (Peer peer : cluster.peers().get().peers()) {
       gate.lastVerifiedSecret()
-          .map(
-              secret ->
-                  cluster
-                      .process()
-                      .push(peer, secret)
-                      .thenCompose(none -> step.apply(secret, peer)))
+          .map(key -> cluster.process().push(peer, key).thenCompose(_ -> step.apply(key, peer)))
           .ifPresent(calls::add);
     }
-    await(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), left(end));
+    CompletableFuture<?> all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    Waits.atMost(limit.left(), all, context.scheduler());
   }
 
-  private CompletableFuture<?> recover(VerifiedSecret secret, Peer peer, long end) {
+  private CompletableFuture<?> recover(VerifiedSecret secret, Peer peer, Patience limit) {
     Wallet member = peer.wallet();
     Optional<LossReports.Loss> reported = cluster.losses().of(member);
     if (reported.isEmpty()) {
@@ -164,7 +159,7 @@ public final class ClusterRestore {
     }
     return cluster
         .repair()
-        .copyTo(secret, peer, () -> mayWait(end))
+        .copyTo(secret, peer, limit::hasTime)
         .thenCompose(
             tookAll -> {
               if (tookAll) {
@@ -187,17 +182,5 @@ public final class ClusterRestore {
             "these members did not take all records, and still wait for their lost data: "
                 + members
                 + ". Repeat the restore, or run it at each of them");
-  }
-
-  private boolean mayWait(long end) {
-    return !left(end).isZero() && !Thread.currentThread().isInterrupted();
-  }
-
-  private Duration left(long end) {
-    return Duration.ofNanos(Math.max(0, end - context.ticker().nanos()));
-  }
-
-  private void await(CompletableFuture<?> work, Duration time) {
-    Waits.atMost(time, work, context.scheduler());
   }
 }

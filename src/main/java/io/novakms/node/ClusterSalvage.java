@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -92,11 +93,8 @@ final class ClusterSalvage {
     List<Peer> peers = List.copyOf(members.peers().get().peers());
     stillReading(peers).forEach(this::awaitReading);
     for (Peer peer : exchangeReports(peers)) {
-      members
-          .losses()
-          .of(peer.wallet())
-          .filter(Loss::isDamage)
-          .ifPresent(loss -> damaged.put(peer, loss));
+      Optional<Loss> damage = members.losses().of(peer.wallet()).filter(Loss::isDamage);
+      damage.ifPresent(loss -> damaged.put(peer, loss));
     }
     // Each member passes this report to its JournalReading.salvageIfAllowed.
     damaged.forEach((peer, loss) -> members.losses().allowSalvage(peer.wallet(), loss));
@@ -125,7 +123,7 @@ final class ClusterSalvage {
         && !(local.gate().isReady() && context.catchUp().status().isCaughtUp())
         && opening.hasTime()) {
       local.maintenance().tickNow();
-      opening.pause();
+      opening.pause(Patience.POLL);
     }
   }
 

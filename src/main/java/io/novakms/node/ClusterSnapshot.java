@@ -1,5 +1,7 @@
 package io.novakms.node;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -17,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * The other members as this node sees them. The membership is of the instant of the snapshot. The
@@ -37,18 +38,12 @@ public final class ClusterSnapshot {
       Supplier<List<PeerProgress>> pushes) {
     this.members = members;
     this.kinds = kinds;
-    this.peers =
-        new ReadOnce<>(
-            () ->
-                members.peers().stream()
-                    .map(peer -> new PeerSnapshot(peer, lastProbe.apply(peer.wallet())))
-                    .toList());
+    Function<Peer, PeerSnapshot> seen =
+        peer -> new PeerSnapshot(peer, lastProbe.apply(peer.wallet()));
+    this.peers = new ReadOnce<>(() -> members.peers().stream().map(seen).toList());
     this.pushes =
         new ReadOnce<>(
-            () ->
-                pushes.get().stream()
-                    .collect(
-                        Collectors.toUnmodifiableMap(PeerProgress::peer, Function.identity())));
+            () -> pushes.get().stream().collect(toMap(PeerProgress::peer, push -> push)));
   }
 
   /** The membership as the registry last gave it. */

@@ -5,7 +5,6 @@ import io.novakms.model.Wallet;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +54,7 @@ public final class CurrentFindings {
     if (part == Participation.SILENT && peer.state() != PeerSnapshot.State.UNKNOWN) {
       return Member.down(name, cluster.rejection(peer.peer().wallet()).map(shown));
     }
-    Optional<PeerStatus> status = peer.probe().flatMap(Probe::status);
+    Optional<PeerStatus> status = peer.status();
     if (status.isEmpty()) {
       return Member.unknown(name);
     }

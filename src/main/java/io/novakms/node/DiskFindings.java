@@ -43,17 +43,15 @@ final class DiskFindings {
                       + MANUAL));
       case DAMAGED ->
           // The reason of a node that could not read its journal has the diagnosis and the step.
-          journal.state() == JournalSnapshot.State.NOT_OPEN
-              ? Optional.empty()
-              : Optional.of(
-                  Finding.warning(
-                      "disk_damaged",
-                      "A file of the journal is damaged" + cause,
-                      "The node needs a new journal, and takes no writes while it writes one.",
-                      "Do not restart the node: it writes one from its memory once there is space for a"
-                          + " copy of its data. Check the disk, and replace it if this happens again."
-                          + MANUAL));
-      case WORKING -> Optional.of(REPLACED).filter(any -> journal.damagedFiles() > 0);
+          Finding.warning(
+                  "disk_damaged",
+                  "A file of the journal is damaged" + cause,
+                  "The node needs a new journal, and takes no writes while it writes one.",
+                  "Do not restart the node: it writes one from its memory once there is space for a"
+                      + " copy of its data. Check the disk, and replace it if this happens again."
+                      + MANUAL)
+              .onlyIf(journal.state() != JournalSnapshot.State.NOT_OPEN);
+      case WORKING -> REPLACED.onlyIf(journal.damagedFiles() > 0);
       case FULL, FAILED -> Optional.empty();
     };
   }

@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,6 +37,11 @@ public record Finding(
   /** Creates a warning. */
   public static Finding warning(String code, String summary, String consequence, String nextStep) {
     return new Finding(code, Severity.WARNING, summary, consequence, nextStep);
+  }
+
+  /** Returns this finding if {@code holds}, and otherwise nothing. */
+  Optional<Finding> onlyIf(boolean holds) {
+    return holds ? Optional.of(this) : Optional.empty();
   }
 
   /** Reads the result of {@link #json}. An unknown severity counts as critical. */

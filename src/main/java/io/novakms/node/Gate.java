@@ -81,10 +81,9 @@ public final class Gate {
     this.clock = clock;
     this.ticker = ticker;
     this.maxStepMs = Math.max(maxStep.toMillis(), LEAST_STEP.toMillis());
-    this.status =
-        new AtomicReference<>(
-            GateStatus.of(
-                new Unavailable(Reason.STARTING, "no tick has finished yet", clock.instant())));
+    GateState starting =
+        new Unavailable(Reason.STARTING, "no tick has finished yet", clock.instant());
+    this.status = new AtomicReference<>(new GateStatus(starting, null));
   }
 
   /**
@@ -105,7 +104,7 @@ public final class Gate {
         verified.map(Serving::doubt),
         now.effective().since(),
         left,
-        verified.filter(Serving::isInGrace).map(open -> until(open.grace().end())),
+        verified.filter(Serving::isInGrace).map(open -> ticker.until(open.grace().end())),
         now.isDrained(),
         openings());
   }
@@ -116,7 +115,10 @@ public final class Gate {
    * @throws KmsException of kind UNAVAILABLE where it is closed; the message has the reason's code
    */
   public Serving serving() {
-    return openOrRefuse(state());
+    return switch (state()) {
+      case Serving open -> open;
+      case Unavailable closed -> throw notServing(closed.reason());
+    };
   }
 
   /**
@@ -144,13 +146,8 @@ public final class Gate {
    */
   public GatePermit enterAsPeer() {
     GateState state = currentStatus().verified();
-    return peerPermit(state)
-        .orElseThrow(
-            () ->
-                notServing(
-                    state instanceof Unavailable closed
-                        ? closed.reason()
-                        : Reason.CHAIN_UNREACHABLE));
+    Reason why = state instanceof Unavailable closed ? closed.reason() : Reason.CHAIN_UNREACHABLE;
+    return peerPermit(state).orElseThrow(() -> notServing(why));
   }
 
   /**
@@ -257,13 +254,15 @@ public final class Gate {
     return requests.none();
   }
 
-  /** How much of a lease, or in grace of its confirmation, is left; zero where it has run out. */
-  public Duration leaseLeft(Serving serving) {
-    return until(serving.isInGrace() ? serving.grace().confirmedUntil() : serving.leaseEnd());
+  /** Returns whether no request of an app is under way. */
+  boolean isQuiet() {
+    return requests.isEmpty();
   }
 
-  private Duration until(long nanos) {
-    return Duration.ofNanos(Math.max(0, nanos - ticker.nanos()));
+  /** How much of a lease, or in grace of its confirmation, is left; zero where it has run out. */
+  public Duration leaseLeft(Serving serving) {
+    return ticker.until(
+        serving.isInGrace() ? serving.grace().confirmedUntil() : serving.leaseEnd());
   }
 
   /** How often it opened fully. The end of a grace period counts, since pushes were refused. */
@@ -386,7 +385,7 @@ public final class Gate {
 
     private void change(UnaryOperator<GateState> next) {
       synchronized (Gate.this) {
-        if (control != this || stopped) {
+        if (!isCurrent()) {
           return;
         }
         currentStatus(); // A lease that ran out is seen to have done so before it is renewed.
@@ -403,7 +402,7 @@ public final class Gate {
   private Unavailable expired(Serving serving) {
     if (serving.isInGrace()) {
       String why =
-          until(serving.grace().end()).isZero()
+          ticker.until(serving.grace().end()).isZero()
               ? "the grace period (KMS_CHAIN_GRACE_SECONDS) is over"
               : "the members no longer confirm that none of them reads the chain";
       return new Unavailable(Reason.CHAIN_UNREACHABLE, why, clock.instant());
@@ -434,7 +433,7 @@ public final class Gate {
       return seen;
     }
     Grace grace = open.grace();
-    return grace == null || until(grace.confirmedUntil()).isZero()
+    return grace == null || ticker.until(grace.confirmedUntil()).isZero()
         ? seen.with(expired(open))
         : seen.with(open.with(new Grace(grace.confirmedUntil(), grace.end(), true)));
   }
@@ -465,13 +464,6 @@ public final class Gate {
     return to;
   }
 
-  private static Serving openOrRefuse(GateState now) {
-    return switch (now) {
-      case Serving open -> open;
-      case Unavailable closed -> throw notServing(closed.reason());
-    };
-  }
-
   private static KmsException notServing(Reason reason) {
     return new KmsException(
         KmsException.Kind.UNAVAILABLE, "this node is not serving: " + reason.code());
@@ -497,7 +489,7 @@ public final class Gate {
             Level.WARNING,
             "gate in grace: no member reads the chain; this node refuses writes, and serves keys"
                 + " and stored values for at most {0} s. Cause: {1}",
-            Long.toString(until(open.grace().end()).toSeconds()),
+            Long.toString(ticker.until(open.grace().end()).toSeconds()),
             GateSnapshot.graceCause(Optional.ofNullable(open.doubt())));
       } else {
         openings.increment();

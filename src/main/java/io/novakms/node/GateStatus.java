@@ -8,35 +8,18 @@ import java.time.Instant;
 /**
  * The state that the ticks gave the gate, and whether an operator holds it closed: both change
  * independently, so one immutable value holds them.
+ *
+ * @param verified what the gate would be if no operator had closed it
+ * @param drainedSince null unless an operator holds it closed
  */
-final class GateStatus {
-  private final GateState verified;
-  private final Instant drainedSince;
-  private final GateState effective;
-
-  private GateStatus(GateState verified, Instant drainedSince) {
-    this.verified = verified;
-    this.drainedSince = drainedSince;
-    this.effective = drainedSince == null ? verified : drained();
-  }
-
-  /** The ticks' state, not drained. */
-  static GateStatus of(GateState verified) {
-    return new GateStatus(verified, null);
-  }
-
-  /** What the gate would be if no operator had closed it. */
-  GateState verified() {
-    return verified;
-  }
-
+record GateStatus(GateState verified, Instant drainedSince) {
   /**
    * The effective state. Where there are two reasons to be closed, the one that has to be fixed
    * counts: {@link Reason#DRAINED} means that only a resume is missing, or a restore and a resume.
    * Recovery scripts wait for that reason before they restore a backup.
    */
   GateState effective() {
-    return effective;
+    return isDrained() ? drained() : verified;
   }
 
   boolean isDrained() {
@@ -58,10 +41,11 @@ final class GateStatus {
     if (!isDrained()) {
       return this;
     }
-    return of(
+    return new GateStatus(
         verified instanceof Serving open
             ? new Serving(open.secret(), now, open.leaseEnd(), open.doubt(), open.grace())
-            : verified);
+            : verified,
+        null);
   }
 
   private GateState drained() {

@@ -16,6 +16,10 @@ final class InFlightRequests {
     count.incrementAndGet();
   }
 
+  boolean isEmpty() {
+    return count.get() == 0;
+  }
+
   /** A request ends. */
   void leave() {
     if (count.decrementAndGet() == 0) {
@@ -38,7 +42,7 @@ final class InFlightRequests {
    */
   private void completeIfNone() {
     List<CompletableFuture<Void>> waiting = List.copyOf(awaited);
-    if (count.get() == 0) {
+    if (isEmpty()) {
       waiting.forEach(none -> none.complete(null));
     }
   }

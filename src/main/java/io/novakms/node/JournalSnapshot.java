@@ -5,7 +5,6 @@ import io.novakms.disk.DiskStatus;
 import io.novakms.journal.JournalStatus;
 import io.novakms.journal.NodeJournal;
 import io.novakms.journal.RewriteState;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -40,13 +39,6 @@ public record JournalSnapshot(
     FAILED
   }
 
-  /** Checks that all parts are there. */
-  public JournalSnapshot {
-    Objects.requireNonNull(state, "state");
-    Objects.requireNonNull(journal, "journal");
-    Objects.requireNonNull(rewrite, "rewrite");
-  }
-
   /** Whether records can be stored: also where no journal is kept. */
   public boolean takesRecords() {
     return state == State.OFF || state == State.OPEN && !disk.isStalled();
@@ -54,17 +46,12 @@ public record JournalSnapshot(
 
   /** Returns what is wrong with the journal, or was wrong with the one that it has replaced. */
   public Optional<String> problem() {
+    Optional<String> damage = disk.cause().filter(_ -> disk.state() == DiskState.DAMAGED);
+    String replaced = "a damaged journal was replaced, and its files are kept as former-*";
     return journal
         .flatMap(JournalStatus::problem)
-        .or(
-            () ->
-                disk.cause()
-                    .filter(any -> disk.state() == DiskState.DAMAGED)
-                    .map("damaged: "::concat))
-        .or(
-            () ->
-                Optional.of("a damaged journal was replaced, and its files are kept as former-*")
-                    .filter(any -> damagedFiles > 0));
+        .or(() -> damage.map("damaged: "::concat))
+        .or(() -> Optional.of(replaced).filter(_ -> damagedFiles > 0));
   }
 
   /** Returns what {@code journal} knows about its disk. */
@@ -87,17 +74,13 @@ public record JournalSnapshot(
   static JournalSnapshot of(NodeJournal journal, DiskStatus disk) {
     Optional<JournalStatus> status = journal.status();
     State state =
-        status
-            .map(
-                now ->
-                    switch (now.state()) {
-                      case OPEN -> State.OPEN;
-                      case FULL -> State.FULL;
-                      case NO_SEGMENT -> State.NO_SEGMENT;
-                      case FAILED -> State.FAILED;
-                      case CLOSED -> State.NOT_OPEN;
-                    })
-            .orElse(State.NOT_OPEN);
+        switch (status.map(JournalStatus::state).orElse(JournalStatus.State.CLOSED)) {
+          case OPEN -> State.OPEN;
+          case FULL -> State.FULL;
+          case NO_SEGMENT -> State.NO_SEGMENT;
+          case FAILED -> State.FAILED;
+          case CLOSED -> State.NOT_OPEN;
+        };
     return new JournalSnapshot(
         state, status, Optional.of(journal.rewriteState()), disk, journal.damagedFiles());
   }

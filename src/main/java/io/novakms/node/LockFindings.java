@@ -11,18 +11,14 @@ public final class LockFindings {
 
   /** Returns a finding that names the {@code excluded} members, if there are any. */
   public static Optional<Finding> of(Set<Wallet> excluded) {
-    if (excluded.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        Finding.critical(
+    String wallets = excluded.stream().map(Wallet::address).collect(Collectors.joining(", "));
+    return Finding.critical(
             "member_ignores_locks",
-            "An app has locks on its keys, which these members cannot enforce: "
-                + excluded.stream().map(Wallet::address).collect(Collectors.joining(", "))
-                + ".",
+            "An app has locks on its keys, which these members cannot enforce: " + wallets + ".",
             "They get neither the master secret nor data, and count as down. One that already has"
                 + " the secret may still serve locked keys.",
             "Upgrade them to release 2.0.0 or later, or remove them. Or lift the locks with"
-                + " 'nova-kms key unlock': this node's log names the apps."));
+                + " 'nova-kms key unlock': this node's log names the apps.")
+        .onlyIf(!excluded.isEmpty());
   }
 }

@@ -7,22 +7,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Carries out an operator's consent to the loss of this node's data. Thread-safe. */
-public final class LossConsent {
+public record LossConsent(Local local, OtherMembers members) {
   /** Maximum duration of a consent that keeps making progress. A repeated one continues it. */
   public static final Duration TIME_LIMIT = Duration.ofMinutes(5);
-
-  private final Local local;
-  private final OtherMembers members;
 
   /** The parts of this node; {@code journal} is empty if it keeps none. */
   public record Local(
       StoreTrust trust, Optional<JournalReading> journal, Gate gate, Maintenance maintenance) {}
-
-  /** Creates the instance of a node. */
-  public LossConsent(Local local, OtherMembers members) {
-    this.local = local;
-    this.members = members;
-  }
 
   /**
    * Accepts the loss of this node's data. If a damaged journal caused it, the consent also applies

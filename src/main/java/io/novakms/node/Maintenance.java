@@ -26,8 +26,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -123,12 +121,10 @@ public final class Maintenance {
    *     verified no secret, or such a pull is under way
    */
   public PullReport pullSnapshot(Wallet wallet, Duration time) throws InterruptedException {
-    Peer peer =
-        peers
-            .current()
-            .peer(wallet)
-            .orElseThrow(
-                () -> new KmsException(Kind.NOT_FOUND, "no other member has the wallet " + wallet));
+    Peer peer = peers.current().peer(wallet).orElse(null);
+    if (peer == null) {
+      throw new KmsException(Kind.NOT_FOUND, "no other member has the wallet " + wallet);
+    }
     try (GatePermit permit = gate.enterAsPeer()) {
       return snapshots.pull(permit.secret(), peer, time);
     }
@@ -155,11 +151,12 @@ public final class Maintenance {
     gate.drain();
     CompletableFuture<Void> probed = push.probePeers();
     boolean quiet = awaitQuiet(Duration.ofNanos((long) (time.toNanos() * QUIET_PART)));
-    keyUse.handOver(this::isDrainedAndQuiet, left(end).dividedBy(2));
+    keyUse.handOver(this::isDrainedAndQuiet, ticker.until(end).dividedBy(2));
     long head = push.head();
     long last = lastOwed(quiet);
     long settled = isOnlyDrained() ? last : Long.MAX_VALUE;
-    Waits.atMost(Collections.min(List.of(PROBE_TIME, left(end).dividedBy(2))), probed, scheduler);
+    Waits.atMost(
+        Collections.min(List.of(PROBE_TIME, ticker.until(end).dividedBy(2))), probed, scheduler);
     deliver(last, head, end);
     DrainResult result = result(quiet, before, last);
     latestDrain.compareAndSet(begun, new Drain(before, settled, ifMembersAreKnown(result)));
@@ -196,14 +193,7 @@ public final class Maintenance {
   }
 
   private boolean isDrainedAndQuiet() {
-    return gate.isDrained() && isQuiet();
-  }
-
-  private boolean isQuiet() {
-    CompletableFuture<Void> quiet = gate.quiet();
-    boolean isQuiet = quiet.isDone();
-    quiet.cancel(false);
-    return isQuiet;
+    return gate.isDrained() && gate.isQuiet();
   }
 
   private static boolean isComplete(Drain drain) {
@@ -259,7 +249,7 @@ public final class Maintenance {
       push.endWrites();
       quiet = awaitQuiet(time.dividedBy(4));
     }
-    keyUse.handOver(() -> !gate.isReady() && isQuiet(), left(end).dividedBy(2));
+    keyUse.handOver(() -> !gate.isReady() && gate.isQuiet(), ticker.until(end).dividedBy(2));
     long last = lastOwed(quiet);
     deliver(last, push.head(), end);
     DrainResult result = result(quiet, before, last);
@@ -276,33 +266,20 @@ public final class Maintenance {
    * Pushes up to {@code last} until enough members hold it, and the rest up to {@code head} once.
    */
   private void deliver(long last, long head, long end) {
-    push.flush(concern, last, left(end));
+    push.flush(concern, last, ticker.until(end));
     if (head > last) {
-      push.flush(WriteConcern.LOCAL, head, Collections.min(List.of(PROBE_TIME, left(end))));
+      push.flush(WriteConcern.LOCAL, head, Collections.min(List.of(PROBE_TIME, ticker.until(end))));
       // That push can show that a member has restarted, and lacks what it had acknowledged.
-      push.flush(concern, last, left(end));
+      push.flush(concern, last, ticker.until(end));
     }
-  }
-
-  private Duration left(long end) {
-    return Duration.ofNanos(Math.max(0, end - ticker.nanos()));
   }
 
   private boolean awaitQuiet(Duration time) {
     CompletableFuture<Void> quiet = gate.quiet();
-    try {
-      scheduler.await(quiet, time);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("waiting for idle requests cannot fail", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    } finally {
-      quiet.cancel(false);
-    }
+    Waits.atMost(time, quiet, scheduler);
+    boolean isQuiet = quiet.isDone();
+    quiet.cancel(false);
+    return isQuiet;
   }
 
   private Map<Wallet, PeerProgress> progress() {
@@ -314,26 +291,23 @@ public final class Maintenance {
     PeerSet now = peers.current();
     Map<Wallet, PeerProgress> known = progress();
     SortedMap<Wallet, Delivered> members = new TreeMap<>();
-    now.peers()
-        .forEach(
-            peer -> members.put(peer.wallet(), new Delivered(0, "has not received a push yet")));
-    now.unknown()
-        .keySet()
-        .forEach(
-            wallet ->
-                members.put(wallet, new Delivered(0, "its record on the chain is unknown now")));
+    for (Peer peer : now.peers()) {
+      members.put(peer.wallet(), new Delivered(0, "has not received a push yet"));
+    }
+    for (Wallet wallet : now.unknown().keySet()) {
+      members.put(wallet, new Delivered(0, "its record on the chain is unknown now"));
+    }
     members.replaceAll(
         (wallet, nothing) ->
             known.containsKey(wallet)
                 ? new Delivered(taken(known.get(wallet)) - taken(before.get(wallet)), null)
                 : nothing);
-    push.lacking().stream()
-        .filter(progress -> progress.position() < last || progress.retriesRejected())
-        .forEach(
-            progress ->
-                members.computeIfPresent(
-                    progress.peer(),
-                    (wallet, member) -> new Delivered(member.records(), lacks(progress))));
+    for (PeerProgress behind : push.lacking()) {
+      if (behind.position() < last || behind.retriesRejected()) {
+        members.computeIfPresent(
+            behind.peer(), (_, took) -> new Delivered(took.records(), lacks(behind)));
+      }
+    }
     return new DrainResult(requestsEnded, push.notReplicated(concern, last), members);
   }
 

@@ -8,8 +8,8 @@ import io.novakms.journal.JournalStatus;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.keys.apps.Removals;
 import io.novakms.model.Reason;
+import io.novakms.node.JournalSnapshot.State;
 import io.novakms.peer.PeerKind;
-import io.novakms.peer.Probe;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,7 +31,8 @@ public final class NodeFindings {
 
   static final String UNFINISHED_CHANGE = "A change of the members has not finished.";
 
-  private static final String RENEW = "See 'Renew a certificate' in docs/guide/deploy.md.";
+  private static final String RENEW =
+      "Renew it. See 'Renew a certificate' in docs/guide/deploy.md.";
 
   /** The finding of a node that has {@code KMS_DEV_IDENTITY=true}. */
   public static final Finding DEV_IDENTITY =
@@ -121,8 +122,8 @@ public final class NodeFindings {
     Stream<Finding> own =
         Stream.of(
                 node.dataProblem().map(NodeFindings::lostJournal),
-                when(now.standing().replaced().isPresent(), SECRET_REPLACED),
-                when(node.vitals().hasReassignedId().getAsBoolean(), ID_REASSIGNED),
+                SECRET_REPLACED.onlyIf(now.standing().replaced().isPresent()),
+                ID_REASSIGNED.onlyIf(node.vitals().hasReassignedId().getAsBoolean()),
                 copying(node, now),
                 DiskFindings.of(now.journal()),
                 journal(now.journal()),
@@ -131,8 +132,8 @@ public final class NodeFindings {
                 AuditFindings.shortRetention(audit, now.takenAt()),
                 node.urlProblem().map(NodeFindings::wrongUrl),
                 certificate(node.certificates(), now.takenAt()),
-                when(node.certificates().reloadFailed(), NOT_LOADED),
-                when(node.certificates().unmonitored(), NOT_MONITORED),
+                NOT_LOADED.onlyIf(node.certificates().reloadFailed()),
+                NOT_MONITORED.onlyIf(node.certificates().unmonitored()),
                 SettingsFindings.refused(settings),
                 SettingsFindings.pendingRestart(settings),
                 SettingsFindings.overridden(settings),
@@ -143,8 +144,8 @@ public final class NodeFindings {
                 legacyMembers(now, config.secret()),
                 outdatedMembers(now.cluster()),
                 store(now.store(), config.store().maxValueBytes()),
-                when(showsDevIdentity, DEV_IDENTITY),
-                when(needsCustodians, NO_CUSTODIANS))
+                DEV_IDENTITY.onlyIf(showsDevIdentity),
+                NO_CUSTODIANS.onlyIf(needsCustodians))
             .flatMap(Optional::stream);
     return Stream.concat(own, node.vitals().findings().get().stream())
         .sorted(Finding.BY_URGENCY)
@@ -154,13 +155,12 @@ public final class NodeFindings {
   /** Returns a finding that names the custodians who have no hybrid key, if there are any. */
   public static Optional<Finding> formerCustodianKeys(KmsConfig.Secret secret) {
     List<String> names = secret.custody().withFormerKeys();
-    return when(
-        !names.isEmpty(),
-        Finding.warning(
+    return Finding.warning(
             "former_custodian_keys",
             "These custodians have only a P-384 key: " + String.join(", ", names) + ".",
             "Anyone who keeps the public custody file gets their shares once P-384 is broken.",
-            "Have them create new keys. See docs/guide/post-quantum.md."));
+            "Have them create new keys. See docs/guide/post-quantum.md.")
+        .onlyIf(!names.isEmpty());
   }
 
   private static Finding lostJournal(String problem) {
@@ -188,17 +188,16 @@ public final class NodeFindings {
   /** A closed gate and the grace period explain such failures already. */
   private static Optional<Finding> lookups(NodeObserver node, NodeSnapshot now) {
     boolean readsChain = now.gate().isOpen() && now.gate().graceLeft().isEmpty();
-    return when(readsChain && node.vitals().areLookupsFailing().getAsBoolean(), LOOKUPS_FAILING);
+    return LOOKUPS_FAILING.onlyIf(readsChain && node.vitals().areLookupsFailing().getAsBoolean());
   }
 
   /** A legacy node proves no image and has no hybrid key, so either requirement locks it out. */
   private static Optional<Finding> legacyMembers(NodeSnapshot now, KmsConfig.Secret secret) {
-    return when(
+    return LEGACY_MEMBER_REFUSED.onlyIf(
         (secret.attestation().required() || secret.requiresHybrid())
             && now.cluster().peers().stream()
-                .flatMap(peer -> peer.probe().flatMap(Probe::status).stream())
-                .anyMatch(status -> status.protocol().isEmpty()),
-        LEGACY_MEMBER_REFUSED);
+                .flatMap(peer -> peer.status().stream())
+                .anyMatch(status -> status.protocol().isEmpty()));
   }
 
   private static Optional<Finding> outdatedMembers(ClusterSnapshot cluster) {
@@ -207,13 +206,12 @@ public final class NodeFindings {
             .filter(peer -> cluster.kinds().of(peer) == PeerKind.OUTDATED)
             .map(peer -> peer.wallet().address())
             .toList();
-    return when(
-        !wallets.isEmpty(),
-        Finding.critical(
+    return Finding.critical(
             "member_outdated",
             "These members run a release before 2.0.0: " + String.join(", ", wallets) + ".",
             "The node refuses them and counts them as down.",
-            "Upgrade them to 2.0.0 first, or remove them. See docs/guide/upgrade-from.md."));
+            "Upgrade them to 2.0.0 first, or remove them. See docs/guide/upgrade-from.md.")
+        .onlyIf(!wallets.isEmpty());
   }
 
   private static Finding wrongUrl(String problem) {
@@ -228,12 +226,10 @@ public final class NodeFindings {
   }
 
   private static Optional<Finding> journal(JournalSnapshot journal) {
+    boolean isFaulty = journal.state() != State.OPEN && journal.state() != State.NOT_OPEN;
     return journal
         .journal()
-        .filter(
-            any ->
-                journal.state() != JournalSnapshot.State.OPEN
-                    && journal.state() != JournalSnapshot.State.NOT_OPEN)
+        .filter(_ -> isFaulty)
         .flatMap(JournalStatus::problem)
         .map(
             problem ->
@@ -250,20 +246,21 @@ public final class NodeFindings {
    */
   private static Optional<Finding> writes(NodeSnapshot now) {
     MajoritySnapshot majority = now.majority();
-    return when(
+    boolean isBlocked =
         now.gate().isOpen()
             && now.gate().graceLeft().isEmpty()
             && now.isOperator()
             && majority.reachable() >= majority.needed()
-            && !majority.allows(now.replication().concern()),
-        Finding.critical(
+            && !majority.allows(now.replication().concern());
+    return Finding.critical(
             "writes_blocked",
             majority.isAvailable()
                 ? "KMS_WRITE_CONCERN requires more members than the node reaches."
                 : UNFINISHED_CHANGE,
             "Writes at the node fail.",
             toUnblockWrites(majority)
-                + " See 'Why an open node refuses writes' in docs/reference/errors.md."));
+                + " See 'Why an open node refuses writes' in docs/reference/errors.md.")
+        .onlyIf(isBlocked);
   }
 
   private static String toUnblockWrites(MajoritySnapshot majority) {
@@ -287,23 +284,19 @@ public final class NodeFindings {
               refused,
               "Check the node's clock, or put the former certificate back."));
     }
-    return status
-        .expiry()
-        .filter(any -> status.renewal().filter(now::isAfter).isPresent())
-        .map(expiry -> expiry.truncatedTo(ChronoUnit.SECONDS))
-        .map(
-            expiry ->
-                expiry.isAfter(now)
-                    ? Finding.warning(
-                        "certificate_expiring",
-                        "The TLS certificate expires at " + expiry + ".",
-                        "Apps and members will then refuse to connect to the node.",
-                        "Renew it. " + RENEW)
-                    : Finding.critical(
-                        "certificate_expired",
-                        "The TLS certificate expired at " + expiry + ".",
-                        refused,
-                        "Renew it. " + RENEW));
+    if (status.expiry().isEmpty() || status.renewal().filter(now::isAfter).isEmpty()) {
+      return Optional.empty();
+    }
+    Instant expiry = status.expiry().get().truncatedTo(ChronoUnit.SECONDS);
+    String expired = "The TLS certificate expired at " + expiry + ".";
+    return Optional.of(
+        expiry.isAfter(now)
+            ? Finding.warning(
+                "certificate_expiring",
+                "The TLS certificate expires at " + expiry + ".",
+                "Apps and members will then refuse to connect to the node.",
+                RENEW)
+            : Finding.critical("certificate_expired", expired, refused, RENEW));
   }
 
   /** A store counts as full once a value of the maximum size no longer fits. */
@@ -311,8 +304,7 @@ public final class NodeFindings {
     long used = store.bytes() - store.historyBytes() + store.formerBytes();
     long percent = PERCENT * used / store.mostBytes();
     long free = Math.max(0, store.mostBytes() - used);
-    return when(
-        percent >= NEARLY_FULL_PERCENT,
+    Finding finding =
         free < (long) maxValueBytes + RECORD_OVERHEAD_BYTES
             ? Finding.critical(
                 "store_full",
@@ -323,11 +315,8 @@ public final class NodeFindings {
                 "store_nearly_full",
                 "The store is " + percent + "% full.",
                 "At the limit, the node refuses the writes of every app with 507.",
-                MAKE_ROOM));
-  }
-
-  private static Optional<Finding> when(boolean holds, Finding finding) {
-    return holds ? Optional.of(finding) : Optional.empty();
+                MAKE_ROOM);
+    return finding.onlyIf(percent >= NEARLY_FULL_PERCENT);
   }
 
   static String sentence(String text) {

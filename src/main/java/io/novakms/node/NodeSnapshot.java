@@ -108,7 +108,7 @@ public record NodeSnapshot(
 
   /** The latest tick that came to an end. */
   public Optional<TickReport> lastTick() {
-    return ticks.isEmpty() ? Optional.empty() : Optional.of(ticks.get(ticks.size() - 1));
+    return ticks.isEmpty() ? Optional.empty() : Optional.of(ticks.getLast());
   }
 
   /** How long ago the chain was last read; empty before the first read. */

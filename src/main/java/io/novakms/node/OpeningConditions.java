@@ -15,45 +15,20 @@ import java.util.Optional;
 /**
  * The conditions that a node with a verified secret must meet before its gate opens. {@link
  * #missing} lists the nine steps in their order. Not thread-safe: for the tick alone.
+ *
+ * @param members tells them apart first, since the conditions ask which have caught up
+ * @param journal empty where {@code KMS_DATA_DIR} is {@code none}
  */
-public final class OpeningConditions {
-  private final LegacyMembers members;
-  private final StaleData stale;
-  private final Optional<JournalReading> journal;
-  private final SecondHolder second;
-  private final SnapshotPull pull;
-  private final LockPull locks;
-  private final TrustDuties trust;
-  private final ProcessWatch process;
-  private final WarmUp warmUp;
-
-  /**
-   * The conditions of one node.
-   *
-   * @param members tells them apart first, since the conditions ask which have caught up
-   * @param journal empty where {@code KMS_DATA_DIR} is {@code none}
-   */
-  public OpeningConditions(
-      LegacyMembers members,
-      StaleData stale,
-      Optional<JournalReading> journal,
-      SecondHolder second,
-      SnapshotPull pull,
-      LockPull locks,
-      TrustDuties trust,
-      ProcessWatch process,
-      WarmUp warmUp) {
-    this.members = members;
-    this.stale = stale;
-    this.journal = journal;
-    this.second = second;
-    this.pull = pull;
-    this.locks = locks;
-    this.trust = trust;
-    this.process = process;
-    this.warmUp = warmUp;
-  }
-
+public record OpeningConditions(
+    LegacyMembers members,
+    StaleData stale,
+    Optional<JournalReading> journal,
+    SecondHolder second,
+    SnapshotPull pull,
+    LockPull locks,
+    TrustDuties trust,
+    ProcessWatch process,
+    WarmUp warmUp) {
   /** Tries once, in bounded time. Returns what is missing, or empty if the node may open. */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers, TickGuard guard) {
     members.classify(peers);

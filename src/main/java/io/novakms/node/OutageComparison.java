@@ -26,36 +26,17 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>The membership may have changed unseen, and members that still read the chain may have
  * accepted writes by themselves. Every last known member must therefore respond, and name the same
  * registry. Thread-safe.
+ *
+ * @param transport reaches members without telling them of memberships
+ * @param own returns this node's report on the chain
  */
-public final class OutageComparison {
-  private final SyncContext context;
-  private final PeerTransport transport;
-  private final RecordIntake intake;
-  private final Claims claims;
-  private final RandomGenerator random;
-  private final Supplier<OutageReport> own;
-
-  /**
-   * Creates the comparison of a node.
-   *
-   * @param transport reaches members without telling them of memberships
-   * @param own returns this node's report on the chain
-   */
-  public OutageComparison(
-      SyncContext context,
-      PeerTransport transport,
-      RecordIntake intake,
-      Claims claims,
-      RandomGenerator random,
-      Supplier<OutageReport> own) {
-    this.context = context;
-    this.transport = transport;
-    this.intake = intake;
-    this.claims = claims;
-    this.random = random;
-    this.own = own;
-  }
-
+public record OutageComparison(
+    SyncContext context,
+    PeerTransport transport,
+    RecordIntake intake,
+    Claims claims,
+    RandomGenerator random,
+    Supplier<OutageReport> own) {
   /** Returns a handler of the request {@code outage} that adds this node's summary if asked. */
   public SyncHandler around(SyncHandler outage) {
     return request -> {

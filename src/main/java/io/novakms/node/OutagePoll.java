@@ -18,8 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Asks a member whether it can read the chain. Thread-safe. */
-public final class OutagePoll {
+/**
+ * Asks a member whether it can read the chain. Thread-safe.
+ *
+ * @param requestTime the time limit of one request between nodes
+ */
+public record OutagePoll(PeerTransport transport, Duration requestTime, SecureRandom random) {
   /** A node gets any other reason from a tick that has read the chain. */
   private static final Set<String> WITHOUT_READING =
       Stream.of(
@@ -42,17 +46,6 @@ public final class OutagePoll {
 
   private static final int RATE_LIMITED = 429;
   private static final int CHALLENGE_BYTES = 16;
-
-  private final PeerTransport transport;
-  private final Duration requestTime;
-  private final SecureRandom random;
-
-  /** Creates a poll; {@code requestTime} is the time limit of one request between nodes. */
-  public OutagePoll(PeerTransport transport, Duration requestTime, SecureRandom random) {
-    this.transport = transport;
-    this.requestTime = requestTime;
-    this.random = random;
-  }
 
   /** Returns the vote of {@code peer}. The future never fails, and completes in bounded time. */
   CompletableFuture<OutageVote> ask(Peer peer, VerifiedSecret secret) {

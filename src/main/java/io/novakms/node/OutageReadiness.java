@@ -12,13 +12,14 @@ import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
 
 /** Keeps up to date what a node needs in an outage of the chain. Thread-safe. */
-public final class OutageReadiness {
+public final class OutageReadiness implements OutageSteps {
   private final Parts node;
   private final BackgroundRead chainId;
   private final BackgroundRead renewal;
 
   /** The parts of the node whose knowledge is kept up to date. */
   public record Parts(
+      ChainGrace period,
       ChainReads reads,
       Web3Chain chain,
       RecentCallers callers,
@@ -42,26 +43,33 @@ public final class OutageReadiness {
    * Probes the last known peers if the chain can't be read. A failed tick would probe nobody,
    * although the peers' gates may be closing just now. Returns at once.
    */
-  public void probePeers() {
+  @Override
+  public void watch() {
     PeerSet known = node.peers().current();
     if (node.reads().areFailing() && known.self().filter(Member::isEligible).isPresent()) {
       known.peers().forEach(node.health()::renew);
     }
+    node.period().tickBegins();
   }
 
-  /** Starts to read the chain's id unless it is known. Returns at once. */
-  public void learnChainIdSoon() {
+  @Override
+  public void end(PeerSet members) {
+    node.period().chainRead(members);
+  }
+
+  /**
+   * Starts to read the chain's id unless it is known, and what requests will need if this tick is
+   * the last good one. Returns at once.
+   */
+  @Override
+  public void prepare() {
     if (!node.chain().knowsChainId()) {
       chainId.start();
     }
-  }
-
-  /** Starts to read what requests will need if this tick is the last good one. Returns at once. */
-  public void renewPermissionsSoon() {
     renewal.start();
   }
 
-  /** Starts to exchange the recent callers with the other members. Returns at once. */
+  @Override
   public void exchangeCallers(VerifiedSecret secret, PeerSet members) {
     node.exchange().exchange(secret, members);
   }

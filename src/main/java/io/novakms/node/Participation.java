@@ -72,7 +72,7 @@ public enum Participation {
 
   /** Returns the status in the latest probe, unless the member has acknowledged a push since. */
   static Optional<PeerStatus> report(PeerSnapshot peer, Optional<PeerProgress> push) {
-    return peer.probe().flatMap(Probe::status).filter(any -> !hasAcknowledged(peer, push));
+    return peer.status().filter(any -> !hasAcknowledged(peer, push));
   }
 
   private static boolean hasAcknowledged(PeerSnapshot peer, Optional<PeerProgress> push) {

@@ -13,7 +13,7 @@ final class Patience {
   /** The time without progress after which a step is given up. */
   private static final Duration STALL = Duration.ofSeconds(20);
 
-  private static final Duration POLL = Duration.ofMillis(250);
+  static final Duration POLL = Duration.ofMillis(250);
 
   private final SyncContext context;
   private final long end;
@@ -40,13 +40,13 @@ final class Patience {
       if (!hasTime() || context.ticker().nanos() - seenAt >= STALL.toNanos()) {
         return false;
       }
-      pause();
+      pause(POLL);
     }
     return true;
   }
 
-  void pause() {
-    Waits.atMost(POLL, new CompletableFuture<>(), context.scheduler());
+  void pause(Duration time) {
+    Waits.atMost(time, new CompletableFuture<>(), context.scheduler());
   }
 
   boolean hasTime() {
@@ -54,6 +54,6 @@ final class Patience {
   }
 
   Duration left() {
-    return Duration.ofNanos(Math.max(0, end - context.ticker().nanos()));
+    return context.ticker().until(end);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What the other members reported of themselves when their status was last asked for: hints, as it
@@ -21,59 +22,42 @@ import java.util.function.Predicate;
 record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
   /** Whether each was asked, and answered or failed to. */
   boolean areAsked() {
-    return members.peers().stream().allMatch(peer -> probe(peer).isPresent());
+    return members.peers().stream().allMatch(peer -> probes.apply(peer.wallet()).isPresent());
   }
 
   /** Whether one serves other nodes. */
   boolean anyServes() {
-    return any(PeerStatus::servesPeers);
+    return reporting(PeerStatus::servesPeers).findAny().isPresent();
   }
 
   /** Returns those that serve and do not say that they lack something; legacy members never do. */
   List<Peer> servingAll() {
-    return members.peers().stream()
-        .filter(
-            peer ->
-                reports(
-                    peer,
-                    status -> status.servesPeers() && status.details().isCaughtUp().orElse(true)))
-        .toList();
+    return reporting(its -> its.servesPeers() && its.details().isCaughtUp().orElse(true)).toList();
   }
 
   /**
    * Returns which of {@code those} report that they have everything that a majority acknowledged.
    */
   List<Peer> caughtUp(Set<Wallet> those) {
-    return members.peers().stream()
+    return reporting(status -> status.details().isCaughtUp().orElse(false))
         .filter(peer -> those.contains(peer.wallet()))
-        .filter(peer -> reports(peer, status -> status.details().isCaughtUp().orElse(false)))
         .toList();
   }
 
   /** Returns which of {@code those} serve other nodes, whether or not they have caught up. */
   List<Peer> serving(Set<Wallet> those) {
-    return members.peers().stream()
-        .filter(peer -> those.contains(peer.wallet()) && reports(peer, PeerStatus::servesPeers))
-        .toList();
+    return reporting(PeerStatus::servesPeers).filter(one -> those.contains(one.wallet())).toList();
   }
 
   /** Returns whether one neither serves nor reports a loss of its data. */
   boolean isAnyAbsent() {
-    return !members.peers().stream()
-        .allMatch(
-            peer ->
-                reports(peer, status -> status.servesPeers() || status.details().hasLostData()));
+    long present = reporting(its -> its.servesPeers() || its.details().hasLostData()).count();
+    return present < members.peers().size();
   }
 
-  private boolean any(Predicate<PeerStatus> what) {
-    return members.peers().stream().anyMatch(peer -> reports(peer, what));
-  }
-
-  private boolean reports(Peer peer, Predicate<PeerStatus> what) {
-    return probe(peer).flatMap(Probe::status).filter(what).isPresent();
-  }
-
-  private Optional<Probe> probe(Peer peer) {
-    return probes.apply(peer.wallet());
+  private Stream<Peer> reporting(Predicate<PeerStatus> what) {
+    return members.peers().stream()
+        .filter(
+            peer -> probes.apply(peer.wallet()).flatMap(Probe::status).filter(what).isPresent());
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.model.Measurement;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
 import io.novakms.peer.Service;
 import java.util.Optional;
@@ -29,38 +30,36 @@ public record PeerSnapshot(Peer peer, Optional<Probe> probe) {
     UNKNOWN
   }
 
+  /** Returns the status that the last probe brought. */
+  public Optional<PeerStatus> status() {
+    return probe.flatMap(Probe::status);
+  }
+
   /** Whether the last probe brought the peer's status. */
   public boolean isSeen() {
-    return probe.flatMap(Probe::status).isPresent();
+    return status().isPresent();
   }
 
   /** The image that the peer says it runs, which proves nothing. */
   public Optional<Measurement> image() {
-    return probe.flatMap(Probe::status).flatMap(reported -> reported.details().image());
+    return status().flatMap(reported -> reported.details().image());
   }
 
   /** Returns whether the peer says that it serves, and does not restrict the master secret. */
   public boolean exposesSecret() {
-    return probe
-        .flatMap(Probe::status)
+    return status()
         .filter(reported -> reported.serviceAvailable() && !reported.details().restrictsSecret())
         .isPresent();
   }
 
   /** Whether the peer says that it stores what apps write. */
   public boolean takesWrites() {
-    return probe
-        .flatMap(Probe::status)
-        .filter(reported -> reported.details().takesWrites())
-        .isPresent();
+    return status().filter(reported -> reported.details().takesWrites()).isPresent();
   }
 
   /** Returns false if the peer says that it does not count in majorities for {@code service}. */
   boolean countsIn(Service service) {
-    return probe
-        .flatMap(Probe::status)
-        .map(told -> told.details().countsIn().contains(service))
-        .orElse(true);
+    return status().map(told -> told.details().countsIn().contains(service)).orElse(true);
   }
 
   /** What the last probe found. */
@@ -71,9 +70,7 @@ public record PeerSnapshot(Peer peer, Optional<Probe> probe) {
     if (probe.isEmpty()) {
       return State.UNKNOWN;
     }
-    return probe
-        .get()
-        .status()
+    return status()
         .map(status -> status.serviceAvailable() ? State.SERVING : State.CLOSED)
         .orElse(probe.get().reachable() ? State.FAULTY : State.UNREACHABLE);
   }

@@ -19,17 +19,14 @@ final class RegistrationAdvice {
 
   /** Returns what the registry says about {@code wallet}. */
   static String finding(Wallet wallet, Optional<Member> record) {
-    String listed =
-        record
-            .map(
-                member ->
-                    "it is registered, but "
-                        + member.instance().status()
-                        + (member.instance().zkVerified() ? "" : ", not zkVerified")
-                        + ", on a version that is "
-                        + member.versionStatus())
-            .orElse("the registry does not list it");
-    return "wallet " + wallet + ": " + listed;
+    if (record.isEmpty()) {
+      return "wallet " + wallet + ": the registry does not list it";
+    }
+    Member member = record.get();
+    String status =
+        member.instance().status() + (member.instance().zkVerified() ? "" : ", not zkVerified");
+    return "wallet %s: it is registered, but %s, on a version that is %s"
+        .formatted(wallet, status, member.versionStatus());
   }
 
   /** Returns what to do about a wallet that the registry has not listed since the node started. */

@@ -4,13 +4,7 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.claim.ClaimCounts;
-import io.novakms.sync.claim.ConditionalWrites;
-import io.novakms.sync.claim.CreateOnlyKeys;
-import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.membership.MembershipStatus;
-import io.novakms.sync.push.ReplicatedWrites;
-import io.novakms.sync.repair.ReceivedRecords;
-import io.novakms.sync.repair.Repair;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -59,34 +53,5 @@ public record ReplicationSnapshot(
    */
   public boolean awaitsClaims() {
     return readsFresh && !claims.isCaughtUp();
-  }
-
-  /** The state of these parts now. */
-  public static ReplicationSnapshot of(
-      CatchUp catchUp,
-      ReplicatedWrites writes,
-      AbsentReads reads,
-      Repair repair,
-      ReceivedRecords received,
-      ConditionalWrites conditional,
-      CreateOnlyKeys once,
-      MembershipStatus membership,
-      WriteConcern concern,
-      boolean readsFresh) {
-    return new ReplicationSnapshot(
-        catchUp.status(),
-        catchUp.trust().isLost(),
-        writes.waiting(),
-        writes.notReplicated(),
-        reads.waiting(),
-        reads.undecided(),
-        repair.differingPeers(),
-        repair.failingPeers(),
-        received.repaired(),
-        conditional.counts(),
-        once.unprotectedBy(),
-        membership,
-        concern,
-        readsFresh);
   }
 }

@@ -52,12 +52,12 @@ public final class SettingsReload {
     update.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     SettingsStatus now = settings.status();
     if (!now.problem().equals(before.problem())) {
-      now.problem()
-          .ifPresentOrElse(
-              problem ->
-                  LOG.log(
-                      Level.WARNING, "the node keeps its former settings: {0}", problem.detail()),
-              () -> LOG.log(Level.INFO, "the settings are valid again"));
+      if (now.problem().isPresent()) {
+        LOG.log(
+            Level.WARNING, "the node keeps its former settings: {0}", now.problem().get().detail());
+      } else {
+        LOG.log(Level.INFO, "the settings are valid again");
+      }
     }
     if (!now.pendingRestart().equals(before.pendingRestart())) {
       SettingsFindings.pendingRestart(now).ifPresent(SettingsReload::warn);
@@ -73,13 +73,10 @@ public final class SettingsReload {
 
   private void record(SettingsUpdate.Change change) {
     LOG.log(Level.INFO, change.toString());
+    Actor actor = Actor.operator(Optional.empty(), Optional.empty());
+    Optional<String> detail = Optional.of(change.toString());
     audit.accept(
         new AuditEvent(
-            "settings.change",
-            Actor.operator(Optional.empty(), Optional.empty()),
-            Optional.empty(),
-            Outcome.OK,
-            Optional.of(change.toString()),
-            Optional.empty()));
+            "settings.change", actor, Optional.empty(), Outcome.OK, detail, Optional.empty()));
   }
 }

@@ -385,12 +385,9 @@ public final class StaleData {
     if (now == null || hasNewWallet()) {
       return false;
     }
+    long registration = members.self().map(StaleData::registeredAtMs).orElse(now.registration());
     boolean isRegisteredAnew =
-        now.registration() != Membership.UNKNOWN
-            && members
-                .self()
-                .filter(self -> registeredAtMs(self) != now.registration())
-                .isPresent();
+        now.registration() != Membership.UNKNOWN && registration != now.registration();
     return now.phase() == Phase.REMOVED
         || now.registration() == Membership.INTERRUPTED
         || isRegisteredAnew && goesOnWithout(members, now.lastMs());

@@ -5,7 +5,6 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.peer.PeerKind;
-import io.novakms.peer.Probe;
 import io.novakms.peer.Service;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
@@ -161,12 +160,10 @@ public final class Verdicts {
 
   private Optional<String> caution() {
     GateSnapshot gate = now.gate();
+    Optional<Unavailable> doubt =
+        gate.doubt().filter(its -> its.reason() == Reason.CHAIN_UNREACHABLE);
     return gate.graceCause()
-        .or(
-            () ->
-                gate.doubt()
-                    .filter(doubt -> doubt.reason() == Reason.CHAIN_UNREACHABLE)
-                    .map(Unavailable::detail))
+        .or(() -> doubt.map(Unavailable::detail))
         .map(
             cause ->
                 "Do not restart nodes: a node can't open again until it reads the chain. Restore"
@@ -183,7 +180,7 @@ public final class Verdicts {
     long invalid =
         now.cluster().peers().stream()
             .filter(peer -> now.cluster().participation(peer) == Participation.FULL)
-            .flatMap(peer -> peer.probe().flatMap(Probe::status).stream())
+            .flatMap(peer -> peer.status().stream())
             .flatMap(status -> status.details().verdict().flatMap(ServiceVerdict::keys).stream())
             .filter(refusal -> refusal.code().startsWith("certificate_"))
             .count();

@@ -9,19 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks the node's process by the files that Linux documents in proc(5) and cgroups(7). */
-public final class ProcessRules {
+/**
+ * Checks the node's process by the files that Linux documents in proc(5) and cgroups(7).
+ *
+ * @param root the directory that has {@code proc} and {@code sys}
+ */
+public record ProcessRules(Path root, Inspection found) {
   /** The defaults of Payara's console and JMX, and of WildFly's management interfaces. */
   private static final Set<Integer> ADMIN_PORTS = Set.of(4848, 8686, 9990, 9993);
-
-  private final Path root;
-  private final Inspection found;
-
-  /** Creates the rules for the system that has {@code proc} and {@code sys} in {@code root}. */
-  public ProcessRules(Path root, Inspection found) {
-    this.root = root;
-    this.found = found;
-  }
 
   private interface Rule {
     void check() throws IOException;

@@ -99,32 +99,17 @@ public final class ProviderRules {
   }
 
   private static String describe(ProviderDissent provider) {
-    return "Provider "
-        + provider.position()
-        + " in NODE_URL ("
-        + provider.domain()
-        + ") "
-        + switch (provider.cause()) {
+    String cause =
+        switch (provider.cause()) {
           case NO_ANSWER -> "can't be reached or returns errors";
           case OLD_BLOCKS -> "returns old blocks";
           case OTHER_ANSWERS -> "returns different results";
-        }
-        + ", and has not agreed with the majority "
-        + provider
-            .sinceAgreement()
-            .map(time -> "for " + time.toMinutes() + " minutes.")
-            .orElse("since the node started.");
-  }
-
-  /** Returns the finding for an enclave that can't read the chain once one source has stopped. */
-  private static Finding singleSource(String summary) {
-    return Finding.warning(
-        "single_chain_source",
-        summary,
-        "An image can't be changed. If that source stops for good, the node closes and gives the"
-            + " master secret to nobody, so only custodians can recover the keys.",
-        "Move to an image with three independent https providers in NODE_URL while the source"
-            + " still works. See docs/guide/enclave.md#the-chain.");
+        };
+    Optional<String> time =
+        provider.sinceAgreement().map(since -> "for " + since.toMinutes() + " minutes");
+    return "Provider %s in NODE_URL (%s) %s, and has not agreed with the majority %s."
+        .formatted(
+            provider.position(), provider.domain(), cause, time.orElse("since the node started"));
   }
 
   /** Checks the providers of a node whose operator can replace them with a restart. */
@@ -147,7 +132,13 @@ public final class ProviderRules {
     List<String> hosts = hosts(urls);
     int dispensable = hosts.size() - new Majority(hosts.size()).size();
     if (hosts.stream().anyMatch(host -> Collections.frequency(hosts, host) > dispensable)) {
-      found.add(singleSource("The enclave can't read the chain without one host of NODE_URL."));
+      found.warn(
+          "single_chain_source",
+          "The enclave can't read the chain without one host of NODE_URL.",
+          "An image can't be changed. If that source stops for good, the node closes and gives the"
+              + " master secret to nobody, so only custodians can recover the keys.",
+          "Move to an image with three independent https providers in NODE_URL while the source"
+              + " still works. See docs/guide/enclave.md#the-chain.");
     }
   }
 

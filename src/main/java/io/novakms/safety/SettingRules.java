@@ -53,18 +53,14 @@ public final class SettingRules {
       return Optional.empty();
     }
     String name = granted == usual ? "MAX_APP_STORAGE_BYTES" : "KMS_APP_STORAGE_EXCEPTIONS";
-    String store = mebibytes(room);
+
     // The serial collector offers a little less than -Xmx.
     String heap = mebibytes(HeapShares.forStore(granted + usual).heap() * 17 / 16);
     return Optional.of(
         Finding.warning(
             "quota_exceeds_store",
-            name
-                + " grants "
-                + mebibytes(granted)
-                + ", but the store holds "
-                + store
-                + " for all apps.",
+            "%s grants %s, but the store holds %s for all apps."
+                .formatted(name, mebibytes(granted), mebibytes(room)),
             "Apps within their quotas can fill the store, which then refuses every app's new values.",
             "Lower the quota. Or make room for it and one more app, with a heap of "
                 + heap

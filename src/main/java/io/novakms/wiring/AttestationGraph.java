@@ -8,6 +8,7 @@ import io.novakms.handover.OriginRecords;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 
 /** The parts of a node that verify the attestations of other nodes and of apps. */
 @NodeScoped
@@ -18,13 +19,9 @@ final class AttestationGraph {
 
   @Inject
   AttestationGraph(LocalGraph node, RegistryBean registry, CallerGraph access) {
+    Optional<String> root = node.config.secret().attestation().root();
     AttestationVerifier verifier =
-        node.config
-            .secret()
-            .attestation()
-            .root()
-            .map(AttestationVerifier::new)
-            .orElseGet(AttestationVerifier::new);
+        root.map(AttestationVerifier::new).orElseGet(AttestationVerifier::new);
     Eip191 signatures = new Eip191(node.crypto);
     this.handovers =
         new Handovers(

@@ -6,28 +6,31 @@ import io.novakms.message.OutageReport;
 import io.novakms.node.CallerExchange;
 import io.novakms.node.ChainGrace;
 import io.novakms.node.ChainReads;
+import io.novakms.node.ClockSkewMonitor;
+import io.novakms.node.ClockWitnesses;
+import io.novakms.node.NodeTick;
 import io.novakms.node.OutagePoll;
 import io.novakms.node.OutageReadiness;
-import io.novakms.node.OutageSteps;
-import io.novakms.peer.PeerSet;
 import io.novakms.registry.RecentCallers;
 import io.novakms.registry.Web3Chain;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncHandler;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Map;
 
-/** The parts of a node that carry it through an outage of the chain. */
+/**
+ * The parts of a node that carry it through an outage of the chain, or a wrong time in its blocks.
+ */
 @NodeScoped
-final class GraceGraph implements OutageSteps {
-  final ChainGrace period;
+final class GraceGraph {
+
   final OutageReadiness readiness;
+  final NodeTick.ClockCheck clocks;
 
   private final LocalGraph node;
   private final Web3Chain chain;
   private final ChainReads reads;
-  final OutagePoll poll;
+
   private final CallerExchange exchange;
 
   @Inject
@@ -49,8 +52,8 @@ final class GraceGraph implements OutageSteps {
             node.scheduler,
             node.ticker);
     callers.onArrival(exchange::callerArrived);
-    this.poll = new OutagePoll(peers.transport, node.requestTime(), node.world.random());
-    this.period =
+    OutagePoll poll = new OutagePoll(peers.transport, node.requestTime(), node.world.random());
+    ChainGrace period =
         new ChainGrace(
             new ChainGrace.Parts(node.gate, reads, poll, callers, this::readAgain),
             config,
@@ -58,31 +61,20 @@ final class GraceGraph implements OutageSteps {
             node.ticker);
     this.readiness =
         new OutageReadiness(
-            new OutageReadiness.Parts(reads, chain, callers, exchange, node.members, peers.health),
+            new OutageReadiness.Parts(
+                period, reads, chain, callers, exchange, node.members, peers.health),
             config,
             node.scheduler);
-  }
-
-  @Override
-  public void watch() {
-    readiness.probePeers();
-    period.tickBegins();
-  }
-
-  @Override
-  public void end(PeerSet members) {
-    period.chainRead(members);
-  }
-
-  @Override
-  public void prepare() {
-    readiness.learnChainIdSoon();
-    readiness.renewPermissionsSoon();
-  }
-
-  @Override
-  public void exchangeCallers(VerifiedSecret secret, PeerSet members) {
-    readiness.exchangeCallers(secret, members);
+    ClockSkewMonitor monitor =
+        new ClockSkewMonitor(
+            node.clock,
+            node.ticker,
+            config.store().maxClockSkew(),
+            config.chain().confirmations(),
+            peers.clocks::offsets,
+            peers.clocks::provenOffsets);
+    this.clocks = new ClockWitnesses(monitor, node.gate, poll, node.scheduler);
+    node.metrics.watch(monitor);
   }
 
   /** Returns for how long after its expiry an app's permission may still be needed. */

@@ -7,7 +7,6 @@ import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.store.DataStore;
-import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.claim.ClaimedWrites;
 import io.novakms.sync.claim.Claims;
@@ -69,7 +68,16 @@ final class QuorumGraph {
     this.change =
         new MembershipChange(
             context, peers.memberships, peers.departures, keptClaims, replication.repair);
-    this.absent = newAbsentReads(node, context, store, replication, claimed);
+    this.absent =
+        new AbsentReads(
+            context,
+            store,
+            node.members::current,
+            replication.legacy,
+            replication.intake,
+            claimed,
+            settings.timeout(),
+            node.metrics.lookups());
     this.fresh =
         new FreshReads(
             new ReadParts(
@@ -116,22 +124,5 @@ final class QuorumGraph {
         };
     return new Claims.Durability(
         storage.log, mayWrite, peers.processFence::isIntroduced, journal::isUnusable);
-  }
-
-  private static AbsentReads newAbsentReads(
-      LocalGraph node,
-      SyncContext context,
-      DataStore store,
-      ReplicationGraph replication,
-      ClaimedKeys claimed) {
-    return new AbsentReads(
-        context,
-        store,
-        node.members::current,
-        replication.legacy,
-        replication.intake,
-        claimed,
-        node.config.writes().timeout(),
-        node.metrics.lookups());
   }
 }

@@ -30,6 +30,6 @@ public final class RestoreGraph {
             peers.processFence.losses(),
             replication.repair);
     this.consent = new LossConsent(local, members);
-    this.restore = new ClusterRestore(local, members, consent);
+    this.restore = new ClusterRestore(consent);
   }
 }

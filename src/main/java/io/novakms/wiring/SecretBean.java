@@ -158,11 +158,7 @@ public class SecretBean implements SecretSteps {
   }
 
   private boolean reportsSecret(Peer peer) {
-    return peers
-        .health
-        .of(peer.wallet())
-        .flatMap(Probe::status)
-        .filter(PeerStatus::hasSecret)
-        .isPresent();
+    Optional<Probe> probe = peers.health.of(peer.wallet());
+    return probe.flatMap(Probe::status).filter(PeerStatus::hasSecret).isPresent();
   }
 }

@@ -30,7 +30,7 @@ public final class StatusGraph {
   StatusGraph(
       LocalGraph node,
       StorageGraph storage,
-      BackupFileGraph files,
+      BackupGraph files,
       RegistryBean registry,
       TickBean tick,
       SecretStatusGraph secret,

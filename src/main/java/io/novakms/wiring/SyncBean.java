@@ -130,14 +130,18 @@ public class SyncBean implements SyncSteps {
 
   /** Returns the current state of replication. */
   ReplicationSnapshot snapshot() {
-    return ReplicationSnapshot.of(
-        catchUp,
-        quorum.writes,
-        quorum.absent,
-        replication.repair,
-        replication.repaired,
-        quorum.claims,
-        quorum.createOnly,
+    return new ReplicationSnapshot(
+        catchUp.status(),
+        catchUp.trust().isLost(),
+        quorum.writes.waiting(),
+        quorum.writes.notReplicated(),
+        quorum.absent.waiting(),
+        quorum.absent.undecided(),
+        replication.repair.differingPeers(),
+        replication.repair.failingPeers(),
+        replication.repaired.repaired(),
+        quorum.claims.counts(),
+        quorum.createOnly.unprotectedBy(),
         quorum.change.status(),
         node.config.writes().concern(),
         quorum.fresh.isAvailable());

@@ -90,9 +90,9 @@ final class SyncHandlers {
   /** Returns {@code handler} behind those of {@code steps} that apply to {@code type}. */
   private static SyncHandler behind(List<Step> steps, String type, SyncHandler handler) {
     SyncHandler chain = handler;
-    for (int i = steps.size() - 1; i >= 0; i--) {
-      if (steps.get(i).appliesTo().test(type)) {
-        chain = steps.get(i).around().apply(chain);
+    for (Step step : steps.reversed()) {
+      if (step.appliesTo().test(type)) {
+        chain = step.around().apply(chain);
       }
     }
     return chain;

@@ -35,7 +35,6 @@ public class TickBean implements OperatorSteps {
       SyncBean sync,
       LocalGraph node,
       GraceGraph grace,
-      ClockGraph clocks,
       CallerGraph access,
       ReplicationGraph replication,
       UsageGraph usage) {
@@ -48,10 +47,28 @@ public class TickBean implements OperatorSteps {
         new SettingsReload(node.settings, access.audit::write, node.scheduler, node.ticker);
     NodeTick.Parts parts =
         new NodeTick.Parts(
-            registry, node.tee, node.members, secret, clocks.check, sync, grace, this);
+            registry, node.tee, node.members, secret, grace.clocks, sync, grace.readiness, this);
     NodeTick tick = new NodeTick(parts, node.config.tick().lease(), node.clock, node.ticker);
-    this.heartbeat = newHeartbeat(node, tick);
-    this.maintenance = newMaintenance(node, replication, usage);
+    this.heartbeat =
+        new Heartbeat(
+            node.world.substitutes().ticks(tick::run),
+            node.gate,
+            node.config.tick(),
+            node.ticker,
+            node.scheduler,
+            node.metrics.ticks(),
+            this::afterTick);
+    this.maintenance =
+        new Maintenance(
+            node.gate,
+            heartbeat,
+            node.members,
+            replication.push,
+            node.config.writes().concern(),
+            replication.snapshots,
+            usage.run,
+            node.scheduler,
+            node.ticker);
     node.ticks.sendTo(heartbeat);
     node.shutdown.register(
         NodeShutdown.Part.TICKS_AND_REQUESTS, () -> maintenance.stop(NodeShutdown.FLUSH));
@@ -95,30 +112,5 @@ public class TickBean implements OperatorSteps {
     secret.learnImage();
     audit.maintain();
     files.logChange();
-  }
-
-  private Heartbeat newHeartbeat(LocalGraph node, NodeTick tick) {
-    return new Heartbeat(
-        node.world.substitutes().ticks(tick::run),
-        node.gate,
-        node.config.tick(),
-        node.ticker,
-        node.scheduler,
-        node.metrics.ticks(),
-        this::afterTick);
-  }
-
-  private Maintenance newMaintenance(
-      LocalGraph node, ReplicationGraph replication, UsageGraph usage) {
-    return new Maintenance(
-        node.gate,
-        heartbeat,
-        node.members,
-        replication.push,
-        node.config.writes().concern(),
-        replication.snapshots,
-        usage.run,
-        node.scheduler,
-        node.ticker);
   }
 }

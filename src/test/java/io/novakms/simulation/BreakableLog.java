@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import io.novakms.diagnostics.LogOutput;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
@@ -19,9 +20,10 @@ final class BreakableLog implements LogOutput {
   }
 
   @Override
-  public boolean publish(Logger logger, List<LogRecord> lines) {
+  public BooleanSupplier enqueue(Logger logger, List<LogRecord> lines) {
     // The simulation checks that every response has its line, so a lost line is still counted.
-    return DIRECT.publish(logger, lines) && !isBroken;
+    boolean isWritten = DIRECT.enqueue(logger, lines).getAsBoolean() && !isBroken;
+    return () -> isWritten;
   }
 
   @Override

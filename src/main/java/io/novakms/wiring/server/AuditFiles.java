@@ -98,11 +98,8 @@ record AuditFiles(Path base) {
 
   private static Optional<Position> lastEventIn(Path file) {
     try {
-      String[] lines = tail(file, TAIL_BYTES).split("\n");
-      return IntStream.rangeClosed(1, lines.length)
-          .mapToObj(fromEnd -> position(lines[lines.length - fromEnd]))
-          .flatMap(Optional::stream)
-          .findFirst();
+      List<String> lines = List.of(tail(file, TAIL_BYTES).split("\n"));
+      return lines.reversed().stream().flatMap(line -> position(line).stream()).findFirst();
     } catch (IOException e) {
       // A file that is missing or unreadable proves nothing.
       return Optional.empty();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,18 +48,10 @@ public final class BoundedLogOutput implements LogOutput {
   /** Like the above, with another bound for a caller's wait. */
   public BoundedLogOutput(String threadName, Duration maxWait) {
     this.maxWait = maxWait;
+    ThreadFactory threads = Thread.ofPlatform().name(threadName).daemon().factory();
     this.writer =
         new ThreadPoolExecutor(
-            1,
-            1,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, threadName);
-              thread.setDaemon(true);
-              return thread;
-            });
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     writer.allowCoreThreadTimeOut(true);
   }
 
@@ -70,11 +63,6 @@ public final class BoundedLogOutput implements LogOutput {
           return true;
         };
     enqueue(1, work).getAsBoolean();
-  }
-
-  @Override
-  public boolean publish(Logger logger, List<LogRecord> lines) {
-    return enqueue(logger, lines).getAsBoolean();
   }
 
   @Override

@@ -27,16 +27,11 @@ final class DataDirectory {
     try {
       return new FileDisk(directory);
     } catch (IOException e) {
-      String who = System.getProperty("user.name");
-      throw new KmsException(
-          Kind.INTERNAL,
-          "KMS_DATA_DIR can't be used: "
-              + directory
-              + " has to be a directory that the user of this process ("
-              + who
-              + ") can write to, or one that it can create: "
-              + DiskFault.reason(e),
-          e);
+      String message =
+          ("KMS_DATA_DIR can't be used: %s has to be a directory that the user of this process"
+                  + " (%s) can write to, or one that it can create: %s")
+              .formatted(directory, System.getProperty("user.name"), DiskFault.reason(e));
+      throw new KmsException(Kind.INTERNAL, message, e);
     }
   }
 

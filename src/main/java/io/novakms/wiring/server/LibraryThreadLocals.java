@@ -15,9 +15,8 @@ final class LibraryThreadLocals {
   /** Must precede the first use of Bouncy Castle. */
   static void prepare() {
     // Bouncy Castle stores its defaults in the thread that first uses it.
-    Thread first = new Thread(CryptoServicesRegistrar::getServicesConstraints, "nova-kms-start");
-    first.setDaemon(true);
-    first.start();
+    Runnable use = CryptoServicesRegistrar::getServicesConstraints;
+    Thread first = Thread.ofPlatform().name("nova-kms-start").daemon().start(use);
     try {
       first.join(MAX_WAIT.toMillis());
     } catch (InterruptedException e) {

@@ -17,10 +17,12 @@ import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Has a process started again in which an error of the Java machine, such as a stack that
@@ -114,14 +116,9 @@ public class LockWatchdog {
   }
 
   private static boolean isOfTheMachine(Throwable thrown) {
-    Throwable cause = thrown;
-    for (int i = 0; i < MOST_CAUSES && cause != null; i++) {
-      if (cause instanceof VirtualMachineError) {
-        return true;
-      }
-      cause = cause.getCause();
-    }
-    return false;
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(MOST_CAUSES)
+        .anyMatch(VirtualMachineError.class::isInstance);
   }
 
   private static boolean standsIn(PeerHealthMonitor health, DeltaPush push, Wallet peer) {

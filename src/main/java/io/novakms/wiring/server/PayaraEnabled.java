@@ -2,7 +2,6 @@ package io.novakms.wiring.server;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -22,7 +21,7 @@ record PayaraEnabled(PayaraServices payara) {
     Method unwrap = type.getMethod("unwrap", payara.type(HK2 + "ConfigBeanProxy"));
     Method raw = type.getMethod("rawAttribute", String.class);
     Map<String, String> all = new TreeMap<>();
-    for (Object listener : listeners()) {
+    for (Object listener : PayaraListener.configured(payara)) {
       Object written = PayaraServices.call(unwrap, null, listener);
       String value = (String) PayaraServices.call(raw, written, "enabled");
       // It is not written where it is the default.
@@ -44,15 +43,11 @@ record PayaraEnabled(PayaraServices payara) {
             code.getClassLoader(),
             new Class<?>[] {code},
             (proxy, method, arguments) -> PayaraServices.call(enable, arguments[0], value));
-    for (Object listener : listeners()) {
+    for (Object listener : PayaraListener.configured(payara)) {
       if (name.equals(name(listener))) {
         PayaraServices.call(apply, null, change, listener);
       }
     }
-  }
-
-  private List<?> listeners() throws ReflectiveOperationException {
-    return PayaraListener.configured(payara);
   }
 
   private String name(Object listener) throws ReflectiveOperationException {

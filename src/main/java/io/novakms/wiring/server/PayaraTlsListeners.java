@@ -14,15 +14,9 @@ import javax.net.ssl.SSLSessionContext;
  * only by restarting a listener, which drops its connections, so this class replaces the {@link
  * SSLContext} from which Grizzly, Payara's HTTP layer, creates an engine for each new connection.
  */
-final class PayaraTlsListeners implements Certificates.Listeners {
+record PayaraTlsListeners(ClassLoader application) implements Certificates.Listeners {
   private static final String GRIZZLY = "org.glassfish.api.container.RequestDispatcher";
   private static final String SSL = "org.glassfish.grizzly.ssl.";
-
-  private final ClassLoader application;
-
-  PayaraTlsListeners(ClassLoader application) {
-    this.application = application;
-  }
 
   @Override
   public FoundListeners find() throws ReflectiveOperationException {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Ends this process, so that whatever started it starts it again. */
-final class ProcessEnd implements Runnable {
+record ProcessEnd(NodeShutdown node) implements Runnable {
   /**
    * By this, an operator has Java end the process where there is no memory left: something starts
    * it again, and no other application of the server is worth more than that. All of {@code
@@ -20,12 +20,6 @@ final class ProcessEnd implements Runnable {
   /** For the node and its server to end in good order. The server may wait for the lock, too. */
   private static final Duration IN_GOOD_ORDER = Duration.ofSeconds(40);
 
-  private final NodeShutdown node;
-
-  private ProcessEnd(NodeShutdown node) {
-    this.node = node;
-  }
-
   /**
    * Ends the process of {@code node}, which first pushes to other members what they lack. Empty on
    * a server that was not set up for it.
@@ -37,9 +31,7 @@ final class ProcessEnd implements Runnable {
 
   @Override
   public void run() {
-    Thread atLast = new Thread(ProcessEnd::halt, "ends the process");
-    atLast.setDaemon(true);
-    atLast.start();
+    Thread.ofPlatform().name("ends the process").daemon().start(ProcessEnd::halt);
     node.close();
     Runtime.getRuntime().exit(STATUS);
   }

@@ -153,9 +153,7 @@ final class TlsKeyStore {
     // Servers tell upper case from lower case.
     if (alias.isPresent() && !keys.contains(alias.get())) {
       throw new TlsException(
-          path
-              + " holds no private key with the alias "
-              + alias.get()
+          "%s holds no private key with the alias %s".formatted(path, alias.get())
               + "; set TLS_ALIAS, or --sslcert of Payara Micro, to the one that it has: "
               + String.join(", ", keys));
     }

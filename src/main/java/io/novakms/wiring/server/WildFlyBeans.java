@@ -33,12 +33,7 @@ record WildFlyBeans(MBeanServer server) {
 
   /** Whether a listener speaks HTTP/2. */
   boolean speaksHttp2() throws JMException {
-    for (ObjectName listener : server.queryNames(new ObjectName(LISTENERS), null)) {
-      if (Boolean.TRUE.equals(value(listener, "enableHttp2").orElse(false))) {
-        return true;
-      }
-    }
-    return false;
+    return anyHas(LISTENERS, "enableHttp2", true);
   }
 
   /** Returns whether the server has the subsystem that runs an application's health checks. */
@@ -63,12 +58,7 @@ record WildFlyBeans(MBeanServer server) {
 
   /** Returns whether a host sends requests for {@code /console} to WildFly's own console. */
   boolean redirectsConsole() throws JMException {
-    for (ObjectName host : server.queryNames(new ObjectName(HOSTS), null)) {
-      if (Boolean.FALSE.equals(value(host, "disableConsoleRedirect").orElse(true))) {
-        return true;
-      }
-    }
-    return false;
+    return anyHas(HOSTS, "disableConsoleRedirect", false);
   }
 
   /**
@@ -124,8 +114,12 @@ record WildFlyBeans(MBeanServer server) {
 
   /** Returns whether a role includes {@code anonymous}, as the manual of release 1.5.0 advised. */
   boolean givesRoleToAnonymous() throws JMException {
-    for (ObjectName included : server.queryNames(new ObjectName(ROLE_MEMBERS), null)) {
-      if (text(included, "name").equals(Optional.of("anonymous"))) {
+    return anyHas(ROLE_MEMBERS, "name", "anonymous");
+  }
+
+  private boolean anyHas(String pattern, String attribute, Object wanted) throws JMException {
+    for (ObjectName bean : server.queryNames(new ObjectName(pattern), null)) {
+      if (value(bean, attribute).equals(Optional.of(wanted))) {
         return true;
       }
     }

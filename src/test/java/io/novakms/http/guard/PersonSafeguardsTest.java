@@ -17,6 +17,7 @@ import io.novakms.testing.TestCaller;
 import jakarta.ws.rs.NotSupportedException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -157,8 +158,9 @@ class PersonSafeguardsTest {
     }
 
     @Override
-    public boolean publish(Logger logger, List<LogRecord> lines) {
-      return DIRECT.publish(logger, lines) && confirms;
+    public BooleanSupplier enqueue(Logger logger, List<LogRecord> lines) {
+      boolean isWritten = DIRECT.enqueue(logger, lines).getAsBoolean() && confirms;
+      return () -> isWritten;
     }
 
     @Override

@@ -42,8 +42,10 @@ class AuditAtExitTest {
           () -> {
             // Java's own hook does the same, but at an unknown moment.
             LogManager.getLogManager().reset();
-            output.publish(
-                Logger.getLogger("audit"), List.of(new LogRecord(Level.INFO, "the last event")));
+            output
+                .enqueue(
+                    Logger.getLogger("audit"), List.of(new LogRecord(Level.INFO, "the last event")))
+                .getAsBoolean();
           };
       Runtime.getRuntime().addShutdownHook(new Thread(lastRequest));
     }

@@ -68,11 +68,11 @@ class BoundedLogOutputTest {
     logger.addHandler(handler);
 
     disk.isFull = true;
-    assertThat(output.publish(logger, ONE_LINE)).isFalse();
+    assertThat(output.enqueue(logger, ONE_LINE).getAsBoolean()).isFalse();
     assertThat(output.status()).isEqualTo(new Status(true, 1));
 
     disk.isFull = false;
-    assertThat(output.publish(logger, ONE_LINE)).isTrue();
+    assertThat(output.enqueue(logger, ONE_LINE).getAsBoolean()).isTrue();
     assertThat(output.status()).isEqualTo(new Status(false, 1));
     assertThat(disk.content.toString(StandardCharsets.UTF_8)).contains("a line");
     assertThat(handler.getErrorManager()).isSameAs(usual);
@@ -104,7 +104,7 @@ class BoundedLogOutputTest {
       BoundedLogOutput output = new BoundedLogOutput("test", Duration.ofSeconds(2));
       boolean isWritten;
       do {
-        isWritten = output.publish(Logger.getLogger("test"), ONE_LINE);
+        isWritten = output.enqueue(Logger.getLogger("test"), ONE_LINE).getAsBoolean();
       } while (isWritten);
       System.out.print(output.status().failing() + " " + output.status().lostLines());
       System.out.flush();
