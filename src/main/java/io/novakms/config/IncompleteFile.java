@@ -9,17 +9,13 @@ import java.util.stream.Collectors;
 /**
  * Recognizes a {@code node.env} whose writer stopped halfway, as it does on a full disk. A file
  * that lacks only live settings at its end can't be told from one whose last lines were deleted.
+ *
+ * @param accepted the file that last took effect
+ * @param started the file with which the node started
  */
-final class IncompleteFile {
-  private IncompleteFile() {}
-
-  /**
-   * Returns why {@code now} must not take effect.
-   *
-   * @param accepted the file that last took effect
-   * @param started the file with which the node started
-   */
-  static Optional<String> check(NodeFile now, NodeFile accepted, NodeFile started) {
+record IncompleteFile(NodeFile now, NodeFile accepted, NodeFile started) {
+  /** Returns why {@code now} must not take effect. */
+  Optional<String> check() {
     if (now.getPropertyNames().isEmpty() && !started.getPropertyNames().isEmpty()) {
       return Optional.of("node.env is empty");
     }
@@ -38,8 +34,8 @@ final class IncompleteFile {
    * Returns why the live settings of {@code now} must not take effect: it has lost its end, with a
    * setting that the node started with and can't drop while it runs.
    */
-  static Optional<String> checkEnd(NodeFile now, NodeFile accepted, NodeFile started) {
-    return lostEnd(now, accepted).stream()
+  Optional<String> checkEnd() {
+    return lostEnd().stream()
         .filter(name -> !now.getPropertyNames().contains(name))
         .filter(started.getPropertyNames()::contains)
         .filter(IncompleteFile::needsRestart)
@@ -56,9 +52,9 @@ final class IncompleteFile {
    * Returns why {@code now} must not end a drain: the line was lost from the file's end together
    * with another setting.
    */
-  static Optional<String> checkDrain(NodeFile now, NodeFile accepted) {
+  Optional<String> checkDrain() {
     String drain = Settings.DRAIN.name();
-    List<String> lost = lostEnd(now, accepted);
+    List<String> lost = lostEnd();
     return lost.contains(drain) && !lost.stream().allMatch(drain::equals)
         ? Optional.of(
             "node.env may be cut off, because KMS_DRAIN and other settings are missing from its end. To end the drain, put them back, and set KMS_DRAIN=false")
@@ -66,7 +62,7 @@ final class IncompleteFile {
   }
 
   /** Returns the names of the last lines of {@code accepted} that are gone, the last one first. */
-  private static List<String> lostEnd(NodeFile now, NodeFile accepted) {
+  private List<String> lostEnd() {
     Map<String, Integer> surplus =
         accepted.assignments().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, line -> 1, Integer::sum));

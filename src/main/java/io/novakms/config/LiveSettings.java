@@ -80,10 +80,8 @@ public final class LiveSettings {
 
   /** Returns the current value of {@code KMS_LOG_LEVELS}. */
   public LogLevels logLevels() {
-    return state
-        .accepted()
-        .flatMap(reading -> reading.values().find(Settings.LOG_LEVELS))
-        .orElse(LogLevels.NONE);
+    Optional<SettingValues> values = state.accepted().map(Reading::values);
+    return values.flatMap(all -> all.find(Settings.LOG_LEVELS)).orElse(LogLevels.NONE);
   }
 
   /**
@@ -153,12 +151,10 @@ public final class LiveSettings {
     NodeFile file = now.sources().file().get();
     NodeFile accepted = state.accepted().orElseThrow().sources().file().orElseThrow();
     NodeFile started = start.orElseThrow().sources().file().orElseThrow();
-    return IncompleteFile.check(file, accepted, started)
-        .or(
-            () ->
-                IncompleteFile.checkEnd(file, accepted, started)
-                    .filter(any -> now.faults().isEmpty() && !changes(now).isEmpty()))
-        .or(() -> IncompleteFile.checkDrain(file, accepted).filter(any -> mayDrain(accepted)));
+    IncompleteFile cut = new IncompleteFile(file, accepted, started);
+    return cut.check()
+        .or(() -> cut.checkEnd().filter(_ -> now.faults().isEmpty() && !changes(now).isEmpty()))
+        .or(() -> cut.checkDrain().filter(_ -> mayDrain(accepted)));
   }
 
   /** An invalid value leaves a drain as it was. */

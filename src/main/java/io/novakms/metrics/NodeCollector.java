@@ -27,7 +27,7 @@ record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector
     RotationSamples.add(now, samples);
     PeerSamples.add(now.cluster(), samples);
     PeerSamples.addRoundTrips(now.cluster().roundTrips(now.takenAt(), config), samples);
-    MembershipSamples.add(now, samples);
+    PeerSamples.addMajority(now, samples);
     samples.gauge(
         "create_only_unprotected_by",
         "Members without conditional writes, which leave KMS_CREATE_ONLY_KEYS unprotected",

@@ -112,7 +112,7 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Watches the lookups that wait, and whether this node has caught up. */
-  public NodeMetrics watch(AbsentReads reads, FreshReads fresh, CatchUp catchUp) {
+  public void watch(AbsentReads reads, FreshReads fresh, CatchUp catchUp) {
     meters.gauge(
         "lookups.waiting",
         "Reads that wait for other members",
@@ -130,7 +130,6 @@ public final class NodeMetrics implements AutoCloseable {
         "vouching.awaited.members",
         "Members that this node waits for to catch up",
         () -> catchUp.status().waitingFor().size());
-    return this;
   }
 
   /** To be notified of how writes of apps end. */
@@ -139,13 +138,12 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Watches the writes that wait. */
-  public NodeMetrics watch(ReplicatedWrites waiting) {
+  public void watch(ReplicatedWrites waiting) {
     meters.gauge("writes.waiting", "Writes of apps that wait for other members", waiting::waiting);
-    return this;
   }
 
   /** Watches conditional writes and strong reads. */
-  public NodeMetrics watch(ConditionalWrites claims) {
+  public void watch(ConditionalWrites claims) {
     meters.counter(
         "conditional.conflicts",
         "Writes of apps that were refused because their condition did not hold",
@@ -161,7 +159,6 @@ public final class NodeMetrics implements AutoCloseable {
     meters.gauge(
         "claims.keys", "Keys that this node keeps claims for", () -> claims.counts().keys());
     meters.gauge("claims.bytes", "Bytes of memory that claims take", () -> claims.counts().bytes());
-    return this;
   }
 
   /** To be notified of requests to this node. */
@@ -205,7 +202,7 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Shows the state of the node, from one snapshot for each scrape. */
-  public NodeMetrics watch(NodeObserver observer, Gate gate) {
+  public void watch(NodeObserver observer, Gate gate) {
     registry.getPrometheusRegistry().register(new NodeCollector(observer, gate));
     meters.gauge(
         "tls.certificate.expiry.timestamp.seconds",
@@ -223,21 +220,19 @@ public final class NodeMetrics implements AutoCloseable {
         "tls.unmonitored",
         "1 if the node can neither monitor nor reload a TLS certificate of its server, else 0",
         () -> observer.certificates().unmonitored());
-    return this;
   }
 
   /** Watches how far this node's clock is off. */
-  public NodeMetrics watch(ClockSkewMonitor clocks) {
+  public void watch(ClockSkewMonitor clocks) {
     meters.gauge(
         "clock.offset.seconds",
         "How far this node's clock is ahead of its peers' clocks or, without peers,"
             + " of the chain's blocks; 0 if both are unknown",
         clocks::offsetSeconds);
-    return this;
   }
 
   /** Watches what callers may do. */
-  public NodeMetrics watch(NonceStore nonces, RateLimits limits) {
+  public void watch(NonceStore nonces, RateLimits limits) {
     meters.gauge("nonces", "Nonces that are handed out and not used yet", nonces::size);
     String name = "rate.limited";
     String help = "Requests that exceeded a client's rate limit";
@@ -245,20 +240,18 @@ public final class NodeMetrics implements AutoCloseable {
     meters.counter(name, help, () -> limits.nonces().refused(), "limit", "nonces");
     meters.counter(name, help, () -> limits.looks().refused(), "limit", "public");
     meters.counter(name, help, () -> limits.pace().refused(), "limit", "delayed");
-    return this;
   }
 
   /** Watches the output of the log called {@code log}. */
-  public NodeMetrics watchLog(String log, Supplier<LogOutput.Status> status) {
+  public void watchLog(String log, Supplier<LogOutput.Status> status) {
     String failing = "1 if the log's output is blocked, or its latest write failed";
     String lost = "Log lines that were dropped or could not be written";
     meters.flag("log.failing", failing, () -> status.get().failing(), "log", log);
     meters.counter("log.lines.lost", lost, () -> status.get().lostLines(), "log", log);
-    return this;
   }
 
   /** Watches what is kept so that it need not be asked for or computed again. */
-  public NodeMetrics watch(
+  public void watch(
       AppAuthorizer apps,
       Supplier<CacheCounts> extractions,
       Supplier<CacheCounts> dataKeys,
@@ -269,7 +262,6 @@ public final class NodeMetrics implements AutoCloseable {
     if (tee.agreements().isPresent()) {
       watchCache("key_agreements", () -> tee.agreements().orElse(CacheCounts.NONE));
     }
-    return this;
   }
 
   private void watchCache(String cache, Supplier<CacheCounts> counts) {
@@ -283,18 +275,17 @@ public final class NodeMetrics implements AutoCloseable {
    * Watches the JVM that the node shares with its server, which keeps the node until {@link
    * #close}; to be called once.
    */
-  public NodeMetrics watchJvm() {
+  public void watchJvm() {
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
     collections.bindTo(registry);
-    return this;
   }
 
   /** Watches custody of the master secret. */
-  public NodeMetrics watch(Custody custody) {
+  public void watch(Custody custody) {
     meters.gauge(
         "custody.custodians", "The number of custodians in KMS_CUSTODIANS", custody::custodians);
     meters.gauge(
@@ -316,20 +307,18 @@ public final class NodeMetrics implements AutoCloseable {
       meters.gauge(
           "custody.shares", help, () -> custody.shares(purpose), "purpose", purpose.word());
     }
-    return this;
   }
 
   /** Exports when the last backup was made. */
-  public NodeMetrics watch(Backups backups) {
+  public void watch(Backups backups) {
     meters.gauge(
         "backup.timestamp.seconds",
         "When this process last saved a complete backup, in Unix seconds; NaN if it has made none",
         () -> Meters.seconds(backups.lastCompleted()));
-    return this;
   }
 
   /** Watches what other nodes prove where the master secret goes from one to another. */
-  public NodeMetrics watch(Handovers handovers) {
+  public void watch(Handovers handovers) {
     String help = "Attestations checked, of nodes that request or supply the master secret";
     for (Judged judged : handovers.judged().keys()) {
       String[] tags = {"side", judged.side().word(), "result", judged.verdict().word()};
@@ -343,7 +332,6 @@ public final class NodeMetrics implements AutoCloseable {
         "attestation.image.known",
         "Whether the TEE has attested this node's image",
         () -> handovers.snapshot().image().isPresent());
-    return this;
   }
 
   /**
@@ -351,7 +339,7 @@ public final class NodeMetrics implements AutoCloseable {
    *
    * @param outcomes what became of their records, by word
    */
-  public NodeMetrics watch(SyncService service, Counts<String> outcomes) {
+  public void watch(SyncService service, Counts<String> outcomes) {
     String name = "sync.requests";
     String help = "Requests of peers, by type and by whether they were answered";
     Function<String, String> word = Function.identity();
@@ -359,11 +347,10 @@ public final class NodeMetrics implements AutoCloseable {
     meters.counters(name, help, "type", service.refused(), word, "result", "refused");
     meters.counters(
         "merge.records", "Records that peers sent, by outcome", "outcome", outcomes, word);
-    return this;
   }
 
   /** Watches repair by digests. */
-  public NodeMetrics watch(Repair repair, ReceivedRecords received, RefusedRecords refused) {
+  public void watch(Repair repair, ReceivedRecords received, RefusedRecords refused) {
     meters.counter(
         "repair.records",
         "Records that were missing or older here, and came by repair",
@@ -380,7 +367,6 @@ public final class NodeMetrics implements AutoCloseable {
         "repair.refused.records",
         "Records of other members that exceed a limit of this node, and will be tried again",
         refused::lacking);
-    return this;
   }
 
   /** All of it, as {@code format} has it, in UTF-8. */

@@ -2,13 +2,16 @@ package io.novakms.metrics;
 
 import io.novakms.model.Wallet;
 import io.novakms.node.ClusterSnapshot;
+import io.novakms.node.MajoritySnapshot;
+import io.novakms.node.NodeSnapshot;
 import io.novakms.node.PeerSnapshot.State;
+import io.novakms.peer.Peer;
+import io.novakms.sync.membership.MembershipStatus;
 import io.novakms.sync.push.PeerProgress;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The other nodes. Only a member at the time of the scrape has series of its own: the series of a
@@ -24,12 +27,9 @@ final class PeerSamples {
         states(now).entrySet(),
         state -> Labels.of("state", state.getKey()),
         state -> state.getValue());
-    addPushes(
-        now.peers().stream()
-            .map(peer -> now.push(peer.peer().wallet()))
-            .flatMap(Optional::stream)
-            .toList(),
-        samples);
+    List<PeerProgress> pushes =
+        now.peers().stream().flatMap(peer -> now.push(peer.peer().wallet()).stream()).toList();
+    addPushes(pushes, samples);
   }
 
   static void addRoundTrips(Map<Wallet, Duration> times, Samples samples) {
@@ -107,5 +107,35 @@ final class PeerSamples {
 
   private static Labels labels(PeerProgress push) {
     return Labels.of("peer", push.peer().address());
+  }
+
+  /** Adds the samples about majorities and membership changes. */
+  static void addMajority(NodeSnapshot now, Samples samples) {
+    MajoritySnapshot majority = now.reachedMajority();
+    MembershipStatus membership = now.replication().membership();
+    samples
+        .gauge(
+            "majority_available",
+            "1 if this node reaches a majority of the members, else 0",
+            majority.isAvailable() ? 1 : 0)
+        .gauges(
+            "peer_unreachable",
+            "1 if the member with this registry record does not respond, else 0",
+            now.members().peers(),
+            PeerSamples::labelsOfRecord,
+            peer -> majority.unreachable().contains(peer.wallet()) ? 1 : 0)
+        .gauge(
+            "membership_settled",
+            "0 while a membership change is pending, else 1",
+            membership.log().isSettled() ? 1 : 0)
+        .gauge(
+            "registry_behind",
+            "1 if a peer has read a later membership than this node's provider shows, else 0",
+            membership.isBehind() ? 1 : 0);
+  }
+
+  private static Labels labelsOfRecord(Peer peer) {
+    return Labels.of(
+        "peer", peer.wallet().address(), "record", peer.member().instance().id().toString());
   }
 }

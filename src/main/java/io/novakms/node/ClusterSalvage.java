@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * One operator's consent to salvage damaged journals. Each damaged member reads its intact records,
@@ -137,9 +138,7 @@ final class ClusterSalvage {
           local.maintenance().tickNow();
           return false;
         };
-    if (!patience.repeat(step, members.process()::progress)) {
-      throw unfinished(otherwise);
-    }
+    await(step, members.process()::progress, otherwise);
   }
 
   /** The status is not signed, but a forged one can only delay the consent or hide a member. */
@@ -158,23 +157,19 @@ final class ClusterSalvage {
   }
 
   private void awaitReading(Peer peer) {
-    if (!patience.repeat(
-        () -> stillReading(List.of(peer)).isEmpty(), () -> progressAfterAsking(peer))) {
-      throw unfinished(
-          "the member "
-              + peer.url()
-              + " is still reading its journal, which may be damaged (stop it to go on without it)");
-    }
+    await(
+        () -> stillReading(List.of(peer)).isEmpty(),
+        () -> progressAfterAsking(peer),
+        "the member %s is still reading its journal, which may be damaged".formatted(peer.url())
+            + " (stop it to go on without it)");
   }
 
   private void compareWith(Peer peer) {
-    if (!patience.repeat(
-        () -> isCompared(peer), () -> progressAfterAsking(peer) + members.process().progress())) {
-      throw unfinished(
-          "the damaged member "
-              + peer.url()
-              + " has not yet exchanged its intact records (stop it to go on without them)");
-    }
+    await(
+        () -> isCompared(peer),
+        () -> progressAfterAsking(peer) + members.process().progress(),
+        "the damaged member %s has not yet exchanged its intact records".formatted(peer.url())
+            + " (stop it to go on without them)");
   }
 
   /** A record that one side refuses, as over a quota, must not block the consent for ever. */
@@ -222,9 +217,10 @@ final class ClusterSalvage {
     return peers.stream().filter(answered::contains).toList();
   }
 
-  private static KmsException unfinished(String what) {
-    return new KmsException(
-        Kind.UNAVAILABLE,
-        what + ". 'nova-kms node status' shows the progress there. Repeat this command");
+  private void await(BooleanSupplier step, LongSupplier advance, String otherwise) {
+    if (!patience.repeat(step, advance)) {
+      String next = ". 'nova-kms node status' shows the progress there. Repeat this command";
+      throw new KmsException(Kind.UNAVAILABLE, otherwise + next);
+    }
   }
 }

@@ -129,12 +129,10 @@ public final class JournalReading {
       trust.damageFound(stale.awaitsMembers(peers) || pull.failure().isPresent());
     }
     String place = ". The damage is in " + journal.damage().orElse("KMS_DATA_DIR");
+    String asking = "this node asks whether the other members can replace its damaged journal";
     return damaged(place + pull.failure().map(why -> ". " + why).orElse(""))
         .filter(any -> trust.current().hasUnreadDamage())
-        .or(
-            () ->
-                loading(
-                    "this node asks whether the other members can replace its damaged journal"));
+        .or(() -> loading(asking));
   }
 
   private Optional<NotReady> damaged(String detail) {

@@ -59,6 +59,7 @@ final class CallerGraph {
       audit.start();
       node.shutdown.register(NodeShutdown.Part.AUDIT, audit::stop);
     }
-    node.metrics.watch(nonces, limits).watchLog("audit", audit::status);
+    node.metrics.watch(nonces, limits);
+    node.metrics.watchLog("audit", audit::status);
   }
 }

@@ -5,7 +5,6 @@ import io.novakms.journal.NodeJournal;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerSet;
-import io.novakms.quorum.CatchUp;
 import io.novakms.store.DataStore;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.claim.ClaimedWrites;
@@ -40,10 +39,7 @@ final class QuorumGraph {
 
   @Inject
   QuorumGraph(
-      LocalGraph node,
-      StorageGraph storage,
-      PeerGraph peers,
-      ReplicationGraph replication) {
+      LocalGraph node, StorageGraph storage, PeerGraph peers, ReplicationGraph replication) {
     KmsConfig.Writes settings = node.config.writes();
     SyncContext context = peers.context;
     DataStore store = storage.store;
@@ -91,7 +87,9 @@ final class QuorumGraph {
                 node.metrics.lookups()),
             claimed,
             () -> canReadFresh(node, claimed));
-    node.metrics.watch(writes).watch(absent, fresh, peers.catchUp).watch(claims);
+    node.metrics.watch(writes);
+    node.metrics.watch(absent, fresh, peers.catchUp);
+    node.metrics.watch(claims);
   }
 
   /**
@@ -104,9 +102,7 @@ final class QuorumGraph {
 
   /** An enclave journals no claims, because its host can present an old journal. */
   private static Claims.Durability durability(
-      LocalGraph node,
-      StorageGraph storage,
-      PeerGraph peers) {
+      LocalGraph node, StorageGraph storage, PeerGraph peers) {
     if (storage.journal.isEmpty() || node.config.inEnclave()) {
       return Claims.Durability.none(node.scheduler);
     }

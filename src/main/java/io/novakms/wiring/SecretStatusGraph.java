@@ -22,9 +22,8 @@ final class SecretStatusGraph {
             secret.continuity::standing,
             rotation.rotations::status,
             attestation.handovers);
-    node.metrics
-        .watch(registry.apps, held.holder::extractions, held.holder::dataKeys, node.tee)
-        .watch(held.custody)
-        .watch(attestation.handovers);
+    node.metrics.watch(registry.apps, held.holder::extractions, held.holder::dataKeys, node.tee);
+    node.metrics.watch(held.custody);
+    node.metrics.watch(attestation.handovers);
   }
 }

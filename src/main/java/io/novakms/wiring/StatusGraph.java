@@ -13,12 +13,14 @@ import io.novakms.node.ServiceRules.Checks;
 import io.novakms.node.WalletBalance;
 import io.novakms.peer.Service;
 import io.novakms.safety.ProviderRules;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.claim.Claims;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The parts of a node that show its state in health checks, its page, JMX and metrics. */
@@ -43,13 +45,8 @@ public final class StatusGraph {
       KeyGraph keys,
       RemovalGraph removals,
       OpeningGraph opening) {
-    peers.journals.watch(
-        () ->
-            peers
-                .proofs
-                .secret()
-                .filter(now -> !quorum.keptClaims.takesPart(now, true))
-                .isPresent());
+    Predicate<VerifiedSecret> abstains = held -> !quorum.keptClaims.takesPart(held, true);
+    peers.journals.watch(() -> peers.proofs.secret().filter(abstains).isPresent());
     this.observer =
         new NodeObserver(
             new NodeObserver.Self(
@@ -71,7 +68,8 @@ public final class StatusGraph {
                 rules(peers, quorum, budgets, keys)),
             vitals(node, registry, files.backups, access.audit, keys, removals.removals),
             node.clock);
-    node.metrics.watch(observer, node.gate).watchLog("general", () -> LogContext.output().status());
+    node.metrics.watch(observer, node.gate);
+    node.metrics.watchLog("general", () -> LogContext.output().status());
     if (node.world.hasOwnJvm()) {
       node.metrics.watchJvm();
     }

@@ -47,8 +47,7 @@ final class SyncHandlers {
     Function<VerifiedSecret, HolderStatement.State> state =
         secret ->
             new HolderStatement.State(
-                node.files.hasDirectory(),
-                peers.catchUp.caughtUpView(secret.hash()).isPresent());
+                node.files.hasDirectory(), peers.catchUp.caughtUpView(secret.hash()).isPresent());
     // Only the request for the secret comes without an HMAC, so it proves nothing.
     Predicate<String> hasHmac = type -> !type.equals(MasterSecretRequest.TYPE);
     Predicate<String> isAboutRecords = records.byType::containsKey;

@@ -27,7 +27,8 @@ class NodeMetricsTest {
 
   private static WeakReference<DataStore> watchingAndClosed() {
     TestNode node = newNode();
-    node.metrics.watchJvm().close();
+    node.metrics.watchJvm();
+    node.metrics.close();
     return new WeakReference<>(node.store);
   }
 
