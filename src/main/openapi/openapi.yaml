@@ -106,15 +106,15 @@ paths:
         "200":
           description: >-
             The document of AWS Nitro: COSE_Sign1 around CBOR. Its `nonce` is the request's, its
-            `public_key` the node's teePubkey as a point, and `eth_addr` in its `user_data` the
-            node's wallet. Trust that key only with `X-KMS-Key-Signature`.
+            `public_key` the node's teePubkey as a point, and `eth_addr` in the JSON of its
+            `user_data` the node's wallet. Trust that key only with `X-KMS-Key-Signature`.
           content: {application/cbor: {schema: {format: binary, type: string}}}
           headers:
             <<: *always
             X-KMS-Key-Signature:
               description: >-
                 The wallet's EIP-191 signature of `NovaKMS:EnclaveKey:` and the hex SHA-256 of the
-                teePubkey
+                teePubkey as a DER SubjectPublicKeyInfo
               schema: {type: string, pattern: "^0x[0-9a-f]{130}$"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404":
@@ -1751,7 +1751,7 @@ components:
         The EIP-191 signature of a person's wallet over `NovaKMS:WalletAuth:<nonce>:<the node's
         wallet>:<timestamp>:<path>:<hex SHA-256 of the body>`. The body is an envelope from a fresh
         P-384 key. Its plaintext must contain `bound` with `method`, `route`, `at_ms` and `signer`,
-        the wallet in lower case.
+        the wallet in lower case. `<path>` is without the query.
     x-wallet-nonce:
       type: apiKey
       in: header
@@ -2152,7 +2152,7 @@ components:
         signature:
           description: >-
             The wallet's EIP-191 signature of `NovaKMS:EnclaveKey:` and the hex SHA-256 of the
-            teePubkey
+            registered teePubkey as a DER SubjectPublicKeyInfo
           type: string
     BatchRequest:
       description: Operations to execute. A key that is written or deleted may occur only once.
@@ -2269,7 +2269,9 @@ components:
         secret: {description: 32 random bytes in Base64., type: string}
         bound:
           $ref: "#/components/schemas/BoundRequest"
-          description: Must have `method`, the path alone as `route`, `at_ms` and `signer`.
+          description: >-
+            Must have `method`, the path alone as `route`, `at_ms`, and the caller's wallet as
+            `signer`.
     ChannelResponse:
       description: The node's half of a new channel.
       type: object
@@ -2539,14 +2541,16 @@ components:
         node: {description: This node's wallet, type: string, pattern: "^0x[0-9a-f]{40}$"}
         signature:
           description: >-
-            The wallet's EIP-191 signature of `NovaKMS:ClusterKey:<chain_id>:<kms_registry>:`
-            followed by `<master_secret_hash>:<signer>:<latest_generation>`
+            The endorsement: the wallet's EIP-191 signature of
+            `NovaKMS:ClusterKey:<chain_id>:<kms_registry>:<master_secret_hash>:<signer>:<latest_generation>`,
+            with each field as this response writes it
           type: string
           pattern: "^0x[0-9a-f]{130}$"
         certificates:
           description: >-
             For each generation from 0 on, its cluster key's EIP-191 signature of
-            `NovaKMS:NodeKey:<node>:<hex SHA-256 of the node's teePubkey>`.
+            `NovaKMS:NodeKey:<node>:<hex SHA-256 of the node's teePubkey>`. The hash is that of the
+            DER SubjectPublicKeyInfo, in lower case and without `0x`.
           type: array
           minItems: 1
           maxItems: 64
@@ -5171,8 +5175,9 @@ components:
           type: [string, "null"]
         signature:
           description: >-
-            The EIP-191 signature, by the document's `eth_addr`, of `NovaKMS:SecretOrigin` and the
-            five fields above, joined with colons. A missing previous hash is written as `none`
+            The EIP-191 signature, by the document's `eth_addr`, of
+            `NovaKMS:SecretOrigin:<chain_id>:<kms_registry>:<master_secret_hash>:<generation>:<previous_hash>`.
+            Hex is in lower case with `0x`, and a missing previous hash is written as `none`
           type: string
         attestation:
           description: >-
