@@ -30,7 +30,12 @@ record TrustNote(
    * @param note the text of the journal's note at that time. If an earlier release has changed the
    *     note since, the limit is obsolete
    */
-  record Limit(String note, long incarnation) {}
+  record Limit(String note, long incarnation) {
+    static Limit of(JsonNode debt) {
+      return new Limit(
+          LenientJson.text(debt.path("note")), LenientJson.coerced(debt.path("limit")));
+    }
+  }
 
   /** Parses {@link #text}; returns empty for any other text. */
   static Optional<TrustNote> parse(String text) {
@@ -44,12 +49,7 @@ record TrustNote(
               new SecretHash(json.path("secret").asString("")),
               Wallet.parse(json.path("wallet").asString("")),
               MembershipJson.log(json).orElse(MembershipLog.EMPTY),
-              Optional.ofNullable(json.get("debt"))
-                  .map(
-                      debt ->
-                          new Limit(
-                              LenientJson.text(debt.path("note")),
-                              LenientJson.coerced(debt.path("limit"))))));
+              Optional.ofNullable(json.get("debt")).map(Limit::of)));
     } catch (JacksonException | IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -4,7 +4,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.sync.process.Waits;
+import io.novakms.sync.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -11,7 +11,7 @@ import io.novakms.node.DrainResult.Delivered;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
-import io.novakms.sync.process.Waits;
+import io.novakms.sync.Waits;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.snapshot.PullReport;

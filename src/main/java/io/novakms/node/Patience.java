@@ -1,7 +1,7 @@
 package io.novakms.node;
 
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.process.Waits;
+import io.novakms.sync.Waits;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

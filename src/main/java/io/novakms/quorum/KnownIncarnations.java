@@ -127,12 +127,10 @@ public final class KnownIncarnations implements IncarnationKeeper {
    * @throws KmsException UNAVAILABLE where the journal is not read, or does not take it
    */
   public IncarnationView durable() {
-    IncarnationView reported =
-        reported()
-            .orElseThrow(
-                () ->
-                    new KmsException(
-                        Kind.UNAVAILABLE, "this node's journal is not open yet: try again"));
+    IncarnationView reported = own();
+    if (reported.incarnation() == 0) {
+      throw new KmsException(Kind.UNAVAILABLE, "this node's journal is not open yet: try again");
+    }
     log.ifPresent(kept -> kept.await(saved()));
     return reported;
   }

@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -48,14 +46,8 @@ public record CaughtUpPoll(
   public List<Confirmation> confirmations(VerifiedSecret secret, List<Peer> peers) {
     List<CompletableFuture<Optional<Confirmation>>> calls =
         peers.stream().map(peer -> ask(secret, peer)).toList();
-    try {
-      scheduler.await(
-          CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)), requestTime);
-    } catch (ExecutionException | TimeoutException e) {
-      // The members that have responded are counted below.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    CompletableFuture<?> all = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
+    Waits.atMost(requestTime, all, scheduler);
     return calls.stream().flatMap(call -> call.getNow(Optional.empty()).stream()).toList();
   }
 

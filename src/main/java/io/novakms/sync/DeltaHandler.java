@@ -22,34 +22,17 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>Where the request tells the sender's incarnation and the incarnations that it knows of, they
  * are remembered, and the answer tells those of this node: its incarnation from before the records
  * were merged, and what it knew of by the time they were.
+ *
+ * @param intake where the records go
+ * @param store the store behind it, for its epoch
+ * @param incarnations the incarnation of this node, and those of others
+ * @param isHolder whether this node counts as a holder of writes, which a debtor does not
  */
-public final class DeltaHandler implements SyncHandler {
+public record DeltaHandler(
+    RecordIntake intake, DataStore store, KnownIncarnations incarnations, BooleanSupplier isHolder)
+    implements SyncHandler {
   /** Marks a request that needs only the fields of every response, and so no open journal. */
   public static final String REPORTS_ONLY = "reports_only";
-
-  private final RecordIntake intake;
-  private final DataStore store;
-  private final KnownIncarnations incarnations;
-  private final BooleanSupplier isHolder;
-
-  /**
-   * A handler.
-   *
-   * @param intake where the records go
-   * @param store the store behind it, for its epoch
-   * @param incarnations the incarnation of this node, and those of others
-   * @param isHolder whether this node counts as a holder of writes, which a debtor does not
-   */
-  public DeltaHandler(
-      RecordIntake intake,
-      DataStore store,
-      KnownIncarnations incarnations,
-      BooleanSupplier isHolder) {
-    this.intake = intake;
-    this.store = store;
-    this.incarnations = incarnations;
-    this.isHolder = isHolder;
-  }
 
   @Override
   public ObjectNode answer(SyncRequest request) {
@@ -69,12 +52,8 @@ public final class DeltaHandler implements SyncHandler {
     }
     // What was received meanwhile counts as known before: that only makes an answer count less.
     IncarnationView now = incarnations.durable();
-    return stats
-        .toResponse(
-            Optional.of(epoch).filter(reported -> delta.tellEpoch()),
-            delta
-                .view()
-                .map(reported -> new IncarnationView(now.member(), incarnation, now.known())))
-        .toJson();
+    Optional<IncarnationView> view =
+        delta.view().map(_ -> new IncarnationView(now.member(), incarnation, now.known()));
+    return stats.toResponse(Optional.of(epoch).filter(_ -> delta.tellEpoch()), view).toJson();
   }
 }

@@ -115,12 +115,8 @@ public final class HolderProofs {
       return CompletableFuture.completedFuture(false);
     }
     CompletableFuture<Boolean> result = new CompletableFuture<>();
-    Attempt latest =
-        attempts
-            .asMap()
-            .compute(
-                new Subject(Registration.of(peer), mac.keyId()),
-                (subject, last) -> next(last, result));
+    Subject subject = new Subject(Registration.of(peer), mac.keyId());
+    Attempt latest = attempts.asMap().compute(subject, (_, last) -> next(last, result));
     if (latest.result() == result) {
       challenge
           .run(peer, secret.get())

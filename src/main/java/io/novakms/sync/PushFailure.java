@@ -55,22 +55,17 @@ public record PushFailure(Kind kind, String detail) {
 
   /** What a failed future stands for. */
   public static PushFailure of(Throwable thrown) {
-    Throwable failure = Failures.cause(thrown);
-    if (failure instanceof PeerException peers) {
-      return new PushFailure(kind(peers), peers.getMessage());
-    }
-    if (failure instanceof NotAcknowledgedException answer) {
-      return new PushFailure(Kind.GARBLED, answer.getMessage());
-    }
-    if (failure instanceof KmsException own) {
+    return switch (Failures.cause(thrown)) {
+      case PeerException peers -> new PushFailure(kind(peers), peers.getMessage());
+      case NotAcknowledgedException answer -> new PushFailure(Kind.GARBLED, answer.getMessage());
       // What this node's TEE does not seal in one piece may do in smaller ones.
-      Kind kind = own.kind() == KmsException.Kind.TOO_LARGE ? Kind.NOT_TAKEN : Kind.NOT_SENT;
-      return new PushFailure(kind, own.getMessage());
-    }
-    if (failure instanceof RejectedExecutionException) {
-      return new PushFailure(Kind.NOT_SENT, "the server has no thread for it");
-    }
-    return new PushFailure(Kind.INTERNAL, "internal error; see this node's log");
+      case KmsException own when own.kind() == KmsException.Kind.TOO_LARGE ->
+          new PushFailure(Kind.NOT_TAKEN, own.getMessage());
+      case KmsException own -> new PushFailure(Kind.NOT_SENT, own.getMessage());
+      case RejectedExecutionException _ ->
+          new PushFailure(Kind.NOT_SENT, "the server has no thread for it");
+      case null, default -> new PushFailure(Kind.INTERNAL, "internal error; see this node's log");
+    };
   }
 
   /** As {@link #of}, and logs a fault of this node, to which the detail then refers. */

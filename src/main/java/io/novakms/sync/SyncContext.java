@@ -40,11 +40,9 @@ public record SyncContext(
     return current.get();
   }
 
-  /**
-   * Sends a request that {@code secret} authenticates; the answer comes in {@link #requestTime}.
-   */
+  /** As {@link #tryAsk}, for an answer that comes in {@link #requestTime}. */
   public CompletableFuture<JsonNode> ask(Peer peer, ObjectNode request, VerifiedSecret secret) {
-    return transport.sync(peer, request, Optional.of(secret.syncMac()), requestTime);
+    return tryAsk(peer, request, secret, requestTime);
   }
 
   /** Sends a request that {@code secret} authenticates. Never throws: the future fails instead. */

@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import io.novakms.crypto.SyncMac;
 import io.novakms.diagnostics.Counts;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.SyncJson;
@@ -75,20 +76,14 @@ public final class SyncService {
   }
 
   private static void requireMac(SyncRequest request) {
-    boolean valid =
-        request
-            .signature()
-            .filter(mac -> request.secret().syncMac().verify(request.envelope(), mac))
-            .isPresent();
-    if (!valid) {
+    SyncMac mac = request.secret().syncMac();
+    if (request.signature().filter(given -> mac.verify(request.envelope(), given)).isEmpty()) {
       throw new KmsException(Kind.FORBIDDEN, "x-sync-signature is missing or wrong");
     }
   }
 
   private static void requireOwnWallet(SyncRequest request) {
-    if (SyncJson.sender(request.inner())
-        .filter(wallet -> !wallet.equals(request.caller()))
-        .isPresent()) {
+    if (!SyncJson.sender(request.inner()).orElse(request.caller()).equals(request.caller())) {
       throw new KmsException(Kind.FORBIDDEN, "sender_wallet is not the authenticated wallet");
     }
   }

@@ -6,9 +6,9 @@ import io.novakms.model.Wallet;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,7 +24,7 @@ final class ValueCopies {
   private final Ticker ticker;
 
   // Guarded by the lock of this object. The copy that was noted first comes first.
-  private final Map<Copy, Flight> copies = new LinkedHashMap<>();
+  private final SequencedMap<Copy, Flight> copies = new LinkedHashMap<>();
 
   private record Copy(Wallet peer, Name value) {}
 
@@ -45,11 +45,10 @@ final class ValueCopies {
   /** Notes that {@code value} travels to or from {@code peer} until {@code exchange} ends. */
   synchronized void inFlight(
       Wallet peer, Name value, CompletableFuture<?> exchange, boolean isOutbound) {
-    Copy copy = new Copy(peer, value);
-    copies.remove(copy);
-    copies.put(copy, new Flight(exchange.thenApply(done -> ticker.nanos()), isOutbound));
+    Flight flight = new Flight(exchange.thenApply(done -> ticker.nanos()), isOutbound);
+    copies.putLast(new Copy(peer, value), flight);
     if (copies.size() > MAX_COPIES) {
-      copies.remove(copies.keySet().iterator().next());
+      copies.pollFirstEntry();
     }
   }
 

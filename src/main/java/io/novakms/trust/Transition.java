@@ -166,10 +166,8 @@ final class Transition {
     Directory found = directory.orElseThrow();
     long begins = Math.max(found.incarnation(), owed.nextIncarnation());
     note = Optional.of(owed.lost());
-    debt =
-        Optional.of(
-            new Debt(
-                cause, witness.or(() -> debt.flatMap(Debt::witness)), Math.min(limit(), begins)));
+    Optional<Wallet> reporter = witness.or(() -> debt.flatMap(Debt::witness));
+    debt = Optional.of(new Debt(cause, reporter, Math.min(limit(), begins)));
   }
 
   /** Ends the debt without its journal, whose position then no longer matters. */

@@ -9,7 +9,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.process.Waits;
+import io.novakms.sync.Waits;
 import io.novakms.sync.push.DeltaPush;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

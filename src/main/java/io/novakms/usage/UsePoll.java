@@ -6,7 +6,7 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.process.Waits;
+import io.novakms.sync.Waits;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

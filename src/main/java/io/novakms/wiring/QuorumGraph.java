@@ -7,7 +7,6 @@ import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerSet;
 import io.novakms.store.DataStore;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.claim.ClaimedWrites;
 import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.claim.CreateOnlyKeys;
@@ -33,7 +32,6 @@ final class QuorumGraph {
   @Produces @Singleton final AbsentReads absent;
   @Produces @Singleton final FreshReads fresh;
   final Claims keptClaims;
-  final ClaimedWrites claimed;
   final CreateOnlyKeys createOnly;
   final MembershipChange change;
 
@@ -57,9 +55,8 @@ final class QuorumGraph {
             node.world.random(),
             durability(node, storage, peers));
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
-    this.claimed = new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
-    this.claims = claimed;
-    this.writes = decided.respecting(claimed);
+    this.claims = new ConditionalWrites(keptClaims, decided, node.files.hasDirectory(), settings);
+    this.writes = decided.respecting(claims);
     this.createOnly = new CreateOnlyKeys(settings, claims);
     this.change =
         new MembershipChange(
@@ -71,7 +68,7 @@ final class QuorumGraph {
             node.members::current,
             replication.legacy,
             replication.intake,
-            claimed,
+            claims,
             settings.timeout(),
             node.metrics.lookups());
     this.fresh =
@@ -81,12 +78,12 @@ final class QuorumGraph {
                 node.members::current,
                 peers.health::of,
                 store,
-                claimed.copies(),
+                claims.copies(),
                 replication.intake,
                 settings.timeout(),
                 node.metrics.lookups()),
-            claimed,
-            () -> canReadFresh(node, claimed));
+            claims,
+            () -> canReadFresh(node, claims));
     node.metrics.watch(writes);
     node.metrics.watch(absent, fresh, peers.catchUp);
     node.metrics.watch(claims);

@@ -87,7 +87,7 @@ public final class StatusGraph {
             new Checks(
                 secret -> claims.takesPart(secret, false),
                 claims::isEnough,
-                _ -> quorum.claimed.obstacle()),
+                _ -> quorum.claims.obstacle()),
             Service.PAYMENTS,
             new Checks(
                 secret -> claims.takesPart(secret, true),
@@ -98,7 +98,7 @@ public final class StatusGraph {
                 secret -> claims.takesPart(secret, true),
                 claims::isEnough,
                 secret -> keys.locks.obstacle(secret).or(budgets.registers::obstacle))),
-        quorum.claimed::awaitedConsent);
+        quorum.claims::awaitedConsent);
   }
 
   private static NodeVitals vitals(

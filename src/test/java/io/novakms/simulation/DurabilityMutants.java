@@ -16,7 +16,8 @@ public final class DurabilityMutants implements Callable<String> {
         new Mutant(
             "a write is answered before it is on the disk",
             List.of(
-                new Mutant.Edit("sync/push/WriteRounds.java", "      log.await(durable);\n", ""))));
+                new Mutant.Edit(
+                    "sync/push/WriteRounds.java", "      node.log.await(durable);\n", ""))));
   }
 
   @Override

@@ -237,8 +237,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a proposal is shown before it is decided",
             CLAIM + "ClaimMember.java",
-            "    Taken taken = memory.accept(recordKey, read(secret, recordKey, data));",
-            "    Taken taken = memory.accept(recordKey, read(secret, recordKey, data));\n"
+            "    Verdict verdict = memory.accept(recordKey, read(secret, recordKey, data));",
+            "    Verdict verdict = memory.accept(recordKey, read(secret, recordKey, data));\n"
                 + "    data.record()\n"
                 + "        .map(json -> read(secret, recordKey, json))\n"
                 + "        .ifPresent(r -> current(secret).merge(recordKey.app(), r,"

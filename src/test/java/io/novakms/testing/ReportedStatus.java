@@ -1,5 +1,6 @@
 package io.novakms.testing;
 
+import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerStatus;
@@ -37,6 +38,11 @@ public final class ReportedStatus {
   /** Reports as a node of release 1.2.0 or later does. */
   public ReportedStatus holding(SecretState state, SecretHolding holding) {
     secret(state).node.withObjectProperty("master_secret").put("holding", holding.word());
+    return this;
+  }
+
+  public ReportedStatus reason(Reason reason) {
+    node.put("reason", reason.code());
     return this;
   }
 

@@ -104,7 +104,9 @@ interface ChangeFunction {
    * What follows from what was seen after the operation began; empty where only an operation of its
    * own can tell.
    */
-  Optional<Result> answer(Seen seen);
+  default Optional<Result> answer(Seen seen) {
+    return Optional.empty();
+  }
 
   /** Reads the value. */
   record Read() implements ChangeFunction {
@@ -212,16 +214,11 @@ interface ChangeFunction {
         return Optional.of(new Reused());
       }
       // With once, every attempt makes a record of the same name.
+      WriteIdentity identity = write.identity();
       Optional<Effect> effect =
-          former.or(
-              () ->
-                  write
-                      .identity()
-                      .once()
-                      .flatMap(once -> history.of(record, write.identity().earlier())));
+          former.or(() -> identity.once().flatMap(_ -> history.of(record, identity.earlier())));
       if (effect.isPresent()) {
-        boolean isLease =
-            write.identity().isConditional() && !record.isTombstone() && record.ttlMs() > 0;
+        boolean isLease = identity.isConditional() && !record.isTombstone() && record.ttlMs() > 0;
         boolean isGone =
             effect.get().atMs() < sentMs && !version(live).equals(effect.get().version());
         return Optional.of(isLease && isGone ? new Gone(live) : new Written(effect.get()));
@@ -293,11 +290,6 @@ interface ChangeFunction {
     @Override
     public boolean canShareRead() {
       return false;
-    }
-
-    @Override
-    public Optional<Result> answer(Seen seen) {
-      return Optional.empty();
     }
 
     @Override

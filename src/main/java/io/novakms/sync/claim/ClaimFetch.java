@@ -12,7 +12,6 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
-import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.MissingValueException;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -45,10 +45,7 @@ final class ClaimFetch {
 
   private final SyncContext context;
   private final ClaimMember member;
-  private final ClaimMemory memory;
-  private final ClaimRecovery recovery;
   private final ClaimJournal journal;
-  private final KnownIncarnations incarnations;
   private final Function<Wallet, Optional<Probe>> lastProbe;
   private final Set<Wallet> asked = ConcurrentHashMap.newKeySet();
 
@@ -58,23 +55,17 @@ final class ClaimFetch {
   ClaimFetch(
       SyncContext context,
       ClaimMember member,
-      ClaimMemory memory,
-      ClaimRecovery recovery,
       ClaimJournal journal,
-      KnownIncarnations incarnations,
       Function<Wallet, Optional<Probe>> lastProbe) {
     this.context = context;
     this.member = member;
-    this.memory = memory;
-    this.recovery = recovery;
     this.journal = journal;
-    this.incarnations = incarnations;
     this.lastProbe = lastProbe;
   }
 
   /** Asks each member that is missing, where it is not being asked. */
   void begin(VerifiedSecret secret, PeerSet members) {
-    for (Wallet wallet : recovery.missing()) {
+    for (Wallet wallet : member.recovery.missing()) {
       members
           .peer(wallet)
           .filter(peer -> asked.add(wallet))
@@ -84,58 +75,70 @@ final class ClaimFetch {
 
   /** Merges and journals all claims of {@code peer}, once. The future fails if a step does. */
   CompletableFuture<Void> copy(VerifiedSecret secret, Peer peer) {
-    return copy(secret, peer, Optional.empty(), 0)
-        .thenComposeAsync(_ -> memory.writer.durable(), context.scheduler());
+    Consumer<ClaimPageResponse> take =
+        page -> {
+          member.incarnations.learn(page.memory().view());
+          merge(secret, peer, page, false);
+        };
+    return readPages(secret, peer, take, Optional.empty(), 0)
+        .thenComposeAsync(_ -> member.memory.writer.durable(), context.scheduler());
   }
 
-  private CompletableFuture<Void> copy(
-      VerifiedSecret secret, Peer peer, Optional<RecordKey> after, int taken) {
+  /**
+   * Passes the pages of {@code peer} to {@code take}. The future fails if a step does.
+   *
+   * @param taken the number of claims in the pages up to {@code after}
+   */
+  CompletableFuture<Void> readPages(
+      VerifiedSecret secret,
+      Peer peer,
+      Consumer<ClaimPageResponse> take,
+      Optional<RecordKey> after,
+      int taken) {
     if (taken > 2 * ClaimMemory.MOST_KEYS) {
       throw new NotAcknowledgedException("it reports more claims than the limit allows");
     }
-    ClaimPageRequest request = new ClaimPageRequest(incarnations.own(), after);
     return context
-        .tryAsk(peer, request.toJson(), secret, context.requestTime())
+        .ask(peer, new ClaimPageRequest(member.incarnations.own(), after).toJson(), secret)
         .thenComposeAsync(
             json -> {
               ClaimPageResponse page = ClaimPageResponse.of(json, peer.wallet());
-              incarnations.learn(page.memory().view());
-              Optional<RecordKey> last = merge(secret, peer, page, false);
-              return page.more() && last.isPresent()
-                  ? copy(secret, peer, last, taken + page.claims().size())
+              take.accept(page);
+              return page.more() && !page.claims().isEmpty()
+                  ? readPages(secret, peer, take, lastKey(page), taken + page.claims().size())
                   : CompletableFuture.completedFuture(null);
             },
             context.scheduler());
   }
 
+  private static Optional<RecordKey> lastKey(ClaimPageResponse page) {
+    return page.claims().reversed().stream().findFirst().map(KeyClaim::recordKey);
+  }
+
   /**
-   * Merges one page, and returns its last key.
+   * Merges one page.
    *
    * @param isRestored whether a key stays untouched unless the page has something later. A merge
    *     would keep reads from counting this member for its record
    */
-  private Optional<RecordKey> merge(
-      VerifiedSecret secret, Peer peer, ClaimPageResponse page, boolean isRestored) {
-    Optional<RecordKey> last = Optional.empty();
+  private void merge(VerifiedSecret secret, Peer peer, ClaimPageResponse page, boolean isRestored) {
     // The records first: what was decided is in one of both.
     member.take(secret, page, peer.wallet());
     for (KeyClaim claim : page.claims()) {
       RecordKey recordKey = claim.recordKey();
       Proposal accepted =
           claim.accepted().map(data -> member.read(secret, recordKey, data)).orElse(Proposal.NONE);
-      if (!isRestored || !memory.of(recordKey).covers(claim.promisedMs(), accepted)) {
-        memory.merge(recordKey, claim.promisedMs(), accepted);
+      if (!isRestored || !member.memory.of(recordKey).covers(claim.promisedMs(), accepted)) {
+        member.memory.merge(recordKey, claim.promisedMs(), accepted);
       }
-      last = Optional.of(recordKey);
     }
-    return last;
   }
 
   /** All that one member keeps, page by page. */
   private final class Transfer {
     private final VerifiedSecret secret;
     private final Peer peer;
-    private final long begun = incarnations.incarnation();
+    private final long begun = member.incarnations.incarnation();
     private Optional<RecordKey> last = Optional.empty();
     private Optional<MemoryState> first = Optional.empty();
     private int tries;
@@ -149,7 +152,7 @@ final class ClaimFetch {
     void next() {
       boolean answers = lastProbe.apply(peer.wallet()).flatMap(Probe::status).isPresent();
 
-      if (!recovery.missing().contains(peer.wallet())) {
+      if (!member.recovery.missing().contains(peer.wallet())) {
         asked.remove(peer.wallet());
       } else if (!answers || context.transport().kind(peer) != PeerKind.OURS) {
         // It may answer in a moment.
@@ -158,15 +161,11 @@ final class ClaimFetch {
         // Nothing is lost by waiting, because a node answers no claim before it has caught up.
         again();
       } else {
-        try {
-          ObjectNode request = new ClaimPageRequest(incarnations.own(), last).toJson();
-          if (!awaitsRecords) {
-            ValueReferences.forbidFetching(request);
-          }
-          context.ask(peer, request, secret).whenCompleteAsync(this::answered, context.scheduler());
-        } catch (RuntimeException e) {
-          again();
+        ObjectNode request = new ClaimPageRequest(member.incarnations.own(), last).toJson();
+        if (!awaitsRecords) {
+          ValueReferences.forbidFetching(request);
         }
+        context.ask(peer, request, secret).whenCompleteAsync(this::answered, context.scheduler());
       }
     }
 
@@ -187,7 +186,7 @@ final class ClaimFetch {
     }
 
     private void take(ClaimPageResponse page) {
-      incarnations.learn(page.memory().view());
+      member.incarnations.learn(page.memory().view());
       long incarnation = page.memory().view().incarnation();
       if (first.filter(memory -> memory.view().incarnation() != incarnation).isPresent()) {
         // The rest of what the former incarnation kept is lost.
@@ -202,11 +201,12 @@ final class ClaimFetch {
       if (taken > 2 * ClaimMemory.MOST_KEYS) {
         throw new NotAcknowledgedException("it reports more claims than the limit allows");
       }
-      last = merge(secret, peer, page, recovery.outlastsRestart()).or(() -> last);
+      merge(secret, peer, page, member.recovery.outlastsRestart());
+      last = lastKey(page).or(() -> last);
       if (page.more() && !claims.isEmpty()) {
         next();
       } else {
-        recovery.merged(begun, first.orElseThrow());
+        member.recovery.merged(begun, first.orElseThrow());
         journal.tryToKeep(secret);
         asked.remove(peer.wallet());
       }

@@ -8,11 +8,9 @@ import io.novakms.message.KeyIds;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.ChainPosition;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
-import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.Roster;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.RecordsUnderSecret;
@@ -40,12 +38,8 @@ final class ClaimJournal implements ClaimLog.Keeper {
   private static final int STEP_KEYS = 1024;
   private static final long STEP_BYTES = 1 << 20;
 
-  private final CatchUp records;
   private final Executor executor;
   private final ClaimMember member;
-  private final ClaimMemory memory;
-  private final ClaimRecovery recovery;
-  private final KnownIncarnations incarnations;
   private final Predicate<Boolean> mayWrite;
 
   // Guarded by the lock of this object.
@@ -88,23 +82,11 @@ final class ClaimJournal implements ClaimLog.Keeper {
   /**
    * Creates the link between a member's claims and its journals.
    *
-   * @param incarnations those of claims
    * @param mayWrite tells whether claim entries may be written, given whether the journal has some
    */
-  ClaimJournal(
-      CatchUp records,
-      Executor executor,
-      ClaimMember member,
-      ClaimMemory memory,
-      ClaimRecovery recovery,
-      KnownIncarnations incarnations,
-      Predicate<Boolean> mayWrite) {
-    this.records = records;
+  ClaimJournal(Executor executor, ClaimMember member, Predicate<Boolean> mayWrite) {
     this.executor = executor;
     this.member = member;
-    this.memory = memory;
-    this.recovery = recovery;
-    this.incarnations = incarnations;
     this.mayWrite = mayWrite;
   }
 
@@ -116,7 +98,7 @@ final class ClaimJournal implements ClaimLog.Keeper {
    */
   synchronized CompletableFuture<Void> keep(VerifiedSecret secret) {
     RecordsUnderSecret stored = member.current(secret);
-    ClaimLog log = memory.writer.log();
+    ClaimLog log = member.memory.writer.log();
     if (log != lastOpened && log.isFollowing()) {
       // A healed journal has taken the entries over.
       copy =
@@ -148,22 +130,23 @@ final class ClaimJournal implements ClaimLog.Keeper {
   private void restore(ClaimLog log, RecordsUnderSecret stored, boolean isFirst) {
     LoadedClaims loaded = log.loaded();
     Standing former = loaded.standing().map(ClaimCodec::readStanding).orElse(Standing.INCOMPLETE);
-    boolean isComplete = isFirst && former.incarnation() == records.incarnation();
+    boolean isComplete = isFirst && former.incarnation() == member.records.incarnation();
     for (ClaimEntry entry : loaded.entries()) {
       RecordKey key = new RecordKey(entry.app(), entry.key());
       if (entry.kind() == ClaimEntry.Kind.IDS) {
         member.traces.restore(key, ClaimCodec.readIds(entry));
       } else {
-        memory.restore(
+        member.memory.restore(
             key, kept -> isComplete ? ClaimCodec.applied(entry, kept) : copied(entry, kept));
-        memory.settle(key, stored.record(key.app(), key.key()));
+        member.memory.settle(key, stored.record(key.app(), key.key()));
       }
     }
-    incarnations.learn(new IncarnationView(incarnations.own().member(), 0, former.known()));
+    member.incarnations.learn(
+        new IncarnationView(member.incarnations.own().member(), 0, former.known()));
     if (isComplete) {
       member.traces.inherit(former.sinceMs());
       log.resume(this);
-      recovery.restored(former.incarnation(), former.membership());
+      member.recovery.restored(former.incarnation(), former.membership());
       copy = Optional.of(Copy.filled(log, former));
     }
   }
@@ -181,17 +164,17 @@ final class ClaimJournal implements ClaimLog.Keeper {
     // If an entry is refused, the next call of keep begins again.
     copy = Optional.empty();
     List<Map.Entry<RecordKey, Kept>> step =
-        open.log.isFollowing() ? memory.after(last, STEP_KEYS) : List.of();
+        open.log.isFollowing() ? member.memory.after(last, STEP_KEYS) : List.of();
     Optional<RecordKey> reached = last;
     long bytes = 0;
     int keys = 0;
     for (; keys < step.size() && bytes < STEP_BYTES; keys++) {
       RecordKey key = step.get(keys).getKey();
-      describe(key.app(), key.key(), entry -> memory.writer.write(() -> entry));
+      describe(key.app(), key.key(), entry -> member.memory.writer.write(() -> entry));
       bytes += step.get(keys).getValue().bytes(key);
       reached = Optional.of(key);
     }
-    CompletableFuture<Void> written = memory.writer.durable();
+    CompletableFuture<Void> written = member.memory.writer.durable();
     copy = Optional.of(open);
     open.isFilled = keys == step.size() && keys < STEP_KEYS;
     if (open.isFilled) {
@@ -212,27 +195,25 @@ final class ClaimJournal implements ClaimLog.Keeper {
 
   private Standing standing(ChainPosition journaled) {
     // First, because restored claims count only until this incarnation ends.
-    long incarnation = records.incarnation();
-    if (!recovery.outlastsRestart()) {
+    long incarnation = member.records.incarnation();
+    if (!member.recovery.outlastsRestart()) {
       return Standing.INCOMPLETE;
     }
     // A membership is seen again at every tick, which must not cause a write.
-    records
-        .memberships()
-        .log()
-        .newest()
-        .filter(seen -> newest == null || !newest.hasSameMembers(seen))
-        .ifPresent(seen -> newest = seen);
+    Optional<Roster> latest = member.records.memberships().log().newest();
+    if (latest.isPresent() && (newest == null || !newest.hasSameMembers(latest.get()))) {
+      newest = latest.get();
+    }
     ChainPosition membership =
         newest == null || newest.seenAt().isBefore(journaled) ? journaled : newest.seenAt();
     return new Standing(
-        incarnation, member.traces.memorySinceMs(), membership, incarnations.own().known());
+        incarnation, member.traces.memorySinceMs(), membership, member.incarnations.own().known());
   }
 
   @Override
   public void describe(AppId app, String key, Consumer<ClaimEntry> to) {
     RecordKey recordKey = new RecordKey(app, key);
-    memory.whileUnchanged(
+    member.memory.whileUnchanged(
         recordKey,
         kept -> {
           to.accept(ClaimCodec.promised(recordKey, kept));
@@ -248,13 +229,13 @@ final class ClaimJournal implements ClaimLog.Keeper {
 
   @Override
   public void describeAll(Consumer<ClaimEntry> to) {
-    memory.after(Optional.empty(), Integer.MAX_VALUE).stream()
+    member.memory.after(Optional.empty(), Integer.MAX_VALUE).stream()
         .map(Map.Entry::getKey)
         .forEach(key -> describe(key.app(), key.key(), to));
   }
 
   @Override
   public long bytes() {
-    return memory.bytes();
+    return member.memory.bytes();
   }
 }

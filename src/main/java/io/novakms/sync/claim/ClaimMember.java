@@ -30,7 +30,6 @@ import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.claim.ClaimMemory.Kept;
 import io.novakms.sync.claim.ClaimMemory.Promise;
-import io.novakms.sync.claim.ClaimMemory.Taken;
 import java.lang.invoke.VarHandle;
 import java.time.Clock;
 import java.time.Duration;
@@ -63,14 +62,16 @@ final class ClaimMember {
   final ShownRecords shown;
   final SettledRecords settled;
   final WriteTraces traces;
+  final CatchUp records;
+  final ClaimMemory memory;
+  final ClaimRecovery recovery;
+  final Clock clock;
+
+  /** Those of claims, which end with the process. */
+  final KnownIncarnations incarnations;
 
   private final DataStore store;
   private final RecordIntake intake;
-  private final CatchUp records;
-  private final KnownIncarnations incarnations;
-  private final ClaimMemory memory;
-  private final ClaimRecovery recovery;
-  private final Clock clock;
   private final Duration ahead;
 
   // Guarded by the lock of this object.
@@ -123,7 +124,7 @@ final class ClaimMember {
 
   private ClaimResponse promise(RecordsUnderSecret stored, ClaimRequest request) {
     RecordKey recordKey = request.recordKey();
-    Promise promise = new Promise(Taken.YES, 0);
+    Promise promise = new Promise(Verdict.DONE, 0);
     if (request.ballot().isPresent()) {
       Ballot ballot = request.ballot().get();
       if (ballot.timeMs() > latestBallotMs()) {
@@ -131,21 +132,21 @@ final class ClaimMember {
       }
       RecordStamp held = RecordStamp.of(stored.record(recordKey.app(), recordKey.key()));
       if (ballot.timeMs() <= held.atMs()) {
-        return refusal(Taken.LATER, held.atMs());
+        return refusal(Verdict.LATER, held.atMs());
       }
       // A write in progress here may take effect at a later time, so reads must not count it.
       promise =
           memory.promise(recordKey, ballot, shown.isWriting(recordKey) ? RecordStamp.NONE : held);
     }
-    if (promise.taken() != Taken.YES) {
-      return refusal(promise.taken(), promise.formerMs());
+    if (promise.verdict() != Verdict.DONE) {
+      return refusal(promise.verdict(), promise.formerMs());
     }
     // The proposal before the record: it goes from one place to the other.
     Proposal accepted = memory.of(recordKey).accepted();
     Optional<DataRecord> record = shown.showToClaim(stored, recordKey);
     long latest = record.map(DataRecord::updatedAtMs).orElse(0L);
     if (request.ballot().filter(ballot -> ballot.timeMs() <= latest).isPresent()) {
-      return refusal(Taken.LATER, latest);
+      return refusal(Verdict.LATER, latest);
     }
     // The write before the promise, because a write's claim is promised before the write ends.
     long writingMs = shown.isWriting(recordKey) ? latest + 1 : 0;
@@ -162,14 +163,10 @@ final class ClaimMember {
   }
 
   private ClaimResponse accept(VerifiedSecret secret, RecordKey recordKey, ProposalData data) {
-    Taken taken = memory.accept(recordKey, read(secret, recordKey, data));
-    return taken == Taken.YES
+    Verdict verdict = memory.accept(recordKey, read(secret, recordKey, data));
+    return verdict == Verdict.DONE
         ? new ClaimResponse(incarnations.own(), Verdict.DONE, 0)
-        : refusal(taken, memory.of(recordKey).promised().timeMs());
-  }
-
-  private ClaimResponse refusal(Taken taken, long latestMs) {
-    return refusal(taken == Taken.FULL ? Verdict.FULL : Verdict.LATER, latestMs);
+        : refusal(verdict, memory.of(recordKey).promised().timeMs());
   }
 
   private ClaimResponse refusal(Verdict verdict, long latestMs) {
@@ -203,10 +200,8 @@ final class ClaimMember {
     ObjectNode data = JsonNodeFactory.instance.objectNode();
     for (KeyClaim claim : page.claims()) {
       traces.ids.merge(claim.recordKey(), claim.ids());
-      claim
-          .record()
-          .ifPresent(
-              record -> data.withArrayProperty(claim.recordKey().app().toString()).add(record));
+      String app = claim.recordKey().app().toString();
+      claim.record().ifPresent(record -> data.withArrayProperty(app).add(record));
     }
     intake.take(secret, new RecordData(data), from);
   }

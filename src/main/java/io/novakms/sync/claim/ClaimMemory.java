@@ -1,6 +1,7 @@
 package io.novakms.sync.claim;
 
 import io.novakms.message.Ballot;
+import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.message.RecordStamp;
@@ -9,7 +10,6 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ final class ClaimMemory {
   /** What each write of a past takes. */
   private static final int EFFECT_BYTES = 200;
 
-  private static final Comparator<RecordKey> ORDER =
+  static final Comparator<RecordKey> ORDER =
       Comparator.comparing((RecordKey recordKey) -> recordKey.app().value())
           .thenComparing(RecordKey::key);
 
@@ -142,15 +142,8 @@ final class ClaimMemory {
     }
   }
 
-  /** How a request was taken. */
-  enum Taken {
-    YES,
-    LATER,
-    FULL
-  }
-
   /** How a request for a promise was taken, and the time of the latest one before. */
-  record Promise(Taken taken, long formerMs) {}
+  record Promise(Verdict verdict, long formerMs) {}
 
   ClaimMemory(Ticker ticker, ClaimWriter writer) {
     this.writer = writer;
@@ -187,16 +180,16 @@ final class ClaimMemory {
     Kept kept = of(recordKey);
     long former = kept.promised().timeMs();
     if (!ballot.equals(kept.promised()) && ballot.timeMs() <= former) {
-      return new Promise(Taken.LATER, former);
+      return new Promise(Verdict.LATER, former);
     }
     RecordStamp preceding = kept.isPrecededBy(stored) ? stored : kept.preceding();
     Kept next = kept.promising(ballot, preceding);
     if (!hasRoom(recordKey, next)) {
-      return new Promise(Taken.FULL, former);
+      return new Promise(Verdict.FULL, former);
     }
     writer.write(() -> ClaimCodec.promised(recordKey, next));
     use(recordKey, next, kept.durable());
-    return new Promise(Taken.YES, former);
+    return new Promise(Verdict.DONE, former);
   }
 
   /**
@@ -212,17 +205,17 @@ final class ClaimMemory {
   }
 
   /** Accepts {@code proposal}, where its ballot was promised last. */
-  synchronized Taken accept(RecordKey recordKey, Proposal proposal) {
+  synchronized Verdict accept(RecordKey recordKey, Proposal proposal) {
     Kept kept = of(recordKey);
     if (!proposal.ballot().equals(kept.promised())) {
-      return Taken.LATER;
+      return Verdict.LATER;
     }
     Kept next = kept.accepting(proposal, false);
     if (!hasRoom(recordKey, next)) {
-      return Taken.FULL;
+      return Verdict.FULL;
     }
     use(recordKey, next, writer.write(() -> ClaimCodec.accepted(recordKey, next)));
-    return Taken.YES;
+    return Verdict.DONE;
   }
 
   /** Takes over what another member keeps; whatever room there is. */
@@ -272,9 +265,8 @@ final class ClaimMemory {
 
   /** Returns up to {@code most} keys in their order, including any that is just being added. */
   synchronized List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most) {
-    Collection<Map.Entry<RecordKey, Kept>> rest =
-        last.map(recordKey -> claims.tailMap(recordKey, false)).orElse(claims).entrySet();
-    return rest.stream().limit(most).toList();
+    Map<RecordKey, Kept> rest = last.map(key -> claims.tailMap(key, false)).orElse(claims);
+    return rest.entrySet().stream().limit(most).toList();
   }
 
   /**

@@ -12,12 +12,10 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerSet;
-import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.KeyRecordName;
-import io.novakms.store.VectorClock;
 import io.novakms.sync.MemberWait;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncContext;
@@ -26,7 +24,6 @@ import io.novakms.sync.claim.ClaimWriter.Written;
 import io.novakms.sync.claim.Found.Answer;
 import io.novakms.sync.claim.Operation.Reply;
 import io.novakms.sync.claim.Operation.Round;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -54,11 +51,8 @@ final class ClaimNetwork implements Operation.Network {
 
   private final SyncContext context;
   private final ClaimMember member;
-  private final ClaimMemory memory;
-  private final KnownIncarnations incarnations;
   private final Supplier<PeerSet> peers;
   private final Duration timeout;
-  private final Clock clock;
   private final RandomGenerator random;
   private final LongAdder rounds = new LongAdder();
   private final ClaimSender sender;
@@ -72,22 +66,16 @@ final class ClaimNetwork implements Operation.Network {
   ClaimNetwork(
       SyncContext context,
       ClaimMember member,
-      ClaimMemory memory,
-      KnownIncarnations incarnations,
       Supplier<PeerSet> peers,
       Duration timeout,
-      Clock clock,
       RandomGenerator random) {
     this.context = context;
     this.member = member;
-    this.memory = memory;
-    this.incarnations = incarnations;
     this.peers = peers;
 
     this.proposals = new RunningProposals(context.ticker());
     this.sender = new ClaimSender(context, peers, timeout);
     this.timeout = timeout;
-    this.clock = clock;
     this.random = random;
     this.turns = new NodeTurns(context, timeout.dividedBy(2));
   }
@@ -107,7 +95,9 @@ final class ClaimNetwork implements Operation.Network {
   /** Returns the handler of peers' {@link ClaimBatch} requests. */
   SyncHandler batchHandler() {
     return new ClaimBatchHandler(
-        this::answer, incarnations::own, Payload.batchBytes(context.settings().maxPayloadBytes()));
+        this::answer,
+        member.incarnations::own,
+        Payload.batchBytes(context.settings().maxPayloadBytes()));
   }
 
   /** Runs {@code work}, which must not wait. The operations that it starts share their messages. */
@@ -156,24 +146,16 @@ final class ClaimNetwork implements Operation.Network {
 
   @Override
   public Ballot ballot(VerifiedSecret secret, RecordKey recordKey, long latestMs, long mostMs) {
-    long held =
-        member
-            .current(secret)
-            .record(recordKey.app(), recordKey.key())
-            .map(DataRecord::updatedAtMs)
-            .orElse(0L);
-    long known = Math.max(Math.max(held, latestMs), memory.of(recordKey).promised().timeMs());
-    return new Ballot(Math.max(Math.min(clock.millis(), mostMs), known + 1), fresh());
-  }
-
-  @Override
-  public VectorClock clock(VectorClock seen, long timeMs) {
-    return seen.raised(context.self().get(), timeMs);
+    Optional<DataRecord> stored = member.current(secret).record(recordKey.app(), recordKey.key());
+    long held = stored.map(DataRecord::updatedAtMs).orElse(0L);
+    long known =
+        Math.max(Math.max(held, latestMs), member.memory.of(recordKey).promised().timeMs());
+    return new Ballot(Math.max(Math.min(member.clock.millis(), mostMs), known + 1), fresh());
   }
 
   @Override
   public long nowMs() {
-    return clock.millis();
+    return member.clock.millis();
   }
 
   @Override
@@ -198,22 +180,17 @@ final class ClaimNetwork implements Operation.Network {
   }
 
   @Override
-  public void ask(
-      Operation operation,
-      Round round,
-      Set<Wallet> members,
-      Optional<Ballot> ballot,
-      Optional<Proposal> proposal) {
+  public void ask(Operation operation, Round round, Set<Wallet> members) {
     rounds.increment();
-    if (proposal.isPresent()) {
+    if (round.proposal.isPresent()) {
       proposals.proposing(operation.recordKey(), operation.result());
     }
     ClaimRequest request =
         new ClaimRequest(
-            incarnations.own(),
+            member.incarnations.own(),
             operation.recordKey(),
-            ballot,
-            proposal.map(Proposal::toData),
+            round.ballot,
+            round.proposal.map(Proposal::toData),
             operation.name());
     PeerSet now = peers.get();
     if (!now.isAlone()) {
@@ -237,7 +214,8 @@ final class ClaimNetwork implements Operation.Network {
       return;
     }
     try {
-      Written<ClaimResponse> vote = memory.writer.run(() -> answer(operation.secret(), request));
+      Written<ClaimResponse> vote =
+          member.memory.writer.run(() -> answer(operation.secret(), request));
       if (vote.durable().isDone()) {
         takeOwn(operation, round, vote);
       } else {
@@ -276,7 +254,7 @@ final class ClaimNetwork implements Operation.Network {
   }
 
   private void received(Operation operation, Round round, Wallet peer, ClaimResponse response) {
-    incarnations.learn(response.view());
+    member.incarnations.learn(response.view());
 
     if (!operation.isOver(round)) {
       take(operation, round, peer, response);
@@ -284,16 +262,10 @@ final class ClaimNetwork implements Operation.Network {
   }
 
   private void take(Operation operation, Round round, Wallet from, ClaimResponse answer) {
+    boolean isDone = answer.verdict() == Verdict.DONE;
+    Optional<Answer> shown = isDone ? Optional.of(content(operation, answer)) : Optional.empty();
     operation.take(
-        round,
-        from,
-        new Reply(
-            answer.view(),
-            answer.verdict(),
-            answer.latestMs(),
-            answer.verdict() == Verdict.DONE
-                ? Optional.of(content(operation, answer))
-                : Optional.empty()));
+        round, from, new Reply(answer.view(), answer.verdict(), answer.latestMs(), shown));
   }
 
   private Answer content(Operation operation, ClaimResponse answer) {

@@ -86,14 +86,11 @@ final class ClaimedIds {
 
   /** Takes back ids from the journal, except those from before {@code overMs}. */
   synchronized void restore(RecordKey recordKey, KeyIds theirs, long overMs) {
-    theirs
-        .firstClaims()
-        .forEach(
-            (id, timeMs) -> {
-              if (timeMs >= overMs) {
-                put(recordKey, id, timeMs);
-              }
-            });
+    for (Map.Entry<Long, Long> id : theirs.firstClaims().entrySet()) {
+      if (id.getValue() >= overMs) {
+        put(recordKey, id.getKey(), id.getValue());
+      }
+    }
     if (theirs.sinceMs() > 0) {
       OfKey ids = keys.computeIfAbsent(recordKey, none -> new OfKey());
       ids.sinceMs = Math.max(ids.sinceMs, theirs.sinceMs());

@@ -67,7 +67,7 @@ public final class Claims {
   /** How far a ballot may be ahead of a member's clock. */
   private static final Duration MOST_AHEAD = Duration.ofSeconds(10);
 
-  // Shared with ClaimedWrites.
+  // Shared with ConditionalWrites.
   final SyncContext context;
   final Supplier<PeerSet> peers;
   final ClaimMemory memory;
@@ -77,12 +77,13 @@ public final class Claims {
   final NativeMembers natives;
 
   final MemberJournals journals;
+  final ClaimFetch fetch;
 
   private final DataStore store;
   private final DeltaPush push;
   private final ClaimJournal journal;
   private final BooleanSupplier isUnusable;
-  private final ClaimFetch fetch;
+
   private final WaitingRequests waiting;
   private final Duration timeout;
   private volatile Optional<VerifiedSecret> latest = Optional.empty();
@@ -148,7 +149,7 @@ public final class Claims {
         new KnownIncarnations(
             context.self(),
             store.feed()::epoch,
-            wallet -> around.peers().get().mayBePeer(wallet),
+            wallet -> peers.get().mayBePeer(wallet),
             clock,
             Optional.empty(),
             Optional.empty());
@@ -170,23 +171,11 @@ public final class Claims {
         new ClaimMember(
             store, intake, context.catchUp(), incarnations, memory, recovery, clock, ahead);
     this.journals = around.journals();
-    this.network =
-        new ClaimNetwork(
-            context, member, memory, incarnations, around.peers(), timeout, clock, around.random());
+    this.network = new ClaimNetwork(context, member, peers, timeout, around.random());
 
     this.natives = around.natives();
-    this.journal =
-        new ClaimJournal(
-            context.catchUp(),
-            context.scheduler(),
-            member,
-            memory,
-            recovery,
-            incarnations,
-            durability.mayWrite());
-    this.fetch =
-        new ClaimFetch(
-            context, member, memory, recovery, journal, incarnations, around.lastProbe());
+    this.journal = new ClaimJournal(context.scheduler(), member, durability.mayWrite());
+    this.fetch = new ClaimFetch(context, member, journal, around.lastProbe());
     durability
         .log()
         .whenOpened(() -> context.scheduler().execute(() -> latest.ifPresent(journal::tryToKeep)));
@@ -194,32 +183,27 @@ public final class Claims {
 
   /** The handlers of peers' requests, by type. */
   public Map<String, SyncHandler> handlers() {
-    SyncHandler claims =
-        durably(
-            request ->
-                network
-                    .answer(request.secret(), ClaimRequest.of(request.inner(), request.caller()))
-                    .toJson());
-    return Map.of(
-        ClaimRequest.CLAIM,
-        claims,
-        ClaimRequest.ACCEPT,
-        claims,
-        ClaimRequest.LEDGER_CLAIM,
-        claims,
-        ClaimRequest.LEDGER_ACCEPT,
-        claims,
-        ClaimBatch.TYPE,
-        durably(network.batchHandler()),
-        ClaimPageRequest.TYPE,
-        this::page);
+    SyncHandler claims = durably(this::vote);
+    return Map.ofEntries(
+        Map.entry(ClaimRequest.CLAIM, claims),
+        Map.entry(ClaimRequest.ACCEPT, claims),
+        Map.entry(ClaimRequest.LEDGER_CLAIM, claims),
+        Map.entry(ClaimRequest.LEDGER_ACCEPT, claims),
+        Map.entry(ClaimBatch.TYPE, durably(network.batchHandler())),
+        Map.entry(ClaimPageRequest.TYPE, this::page));
+  }
+
+  private ObjectNode vote(SyncRequest request) {
+    return network
+        .answer(request.secret(), ClaimRequest.of(request.inner(), request.caller()))
+        .toJson();
   }
 
   /** Answers once the journal has what {@code votes} has promised or accepted. */
   private SyncHandler durably(SyncHandler votes) {
     return request -> {
       Written<ObjectNode> answer = memory.writer.run(() -> votes.answer(request));
-      await(request, answer.durable());
+      await(answer.durable());
       return answer.result();
     };
   }
@@ -231,7 +215,7 @@ public final class Claims {
     ClaimPageResponse page =
         member.page(secret, ClaimPageRequest.of(request.inner(), request.caller()));
     // A restart must not forget the caller's incarnation, or the membership that it copies for.
-    await(request, keepUnlessUnusable(secret));
+    await(keepUnlessUnusable(secret));
     return page.toJson();
   }
 
@@ -240,17 +224,12 @@ public final class Claims {
     return isUnusable.getAsBoolean() ? ClaimWriter.DONE : journal.keep(secret);
   }
 
-  private void await(SyncRequest request, CompletableFuture<Void> durable) {
-    if (durable.state() == Future.State.SUCCESS) {
-      return;
+  private void await(CompletableFuture<Void> durable) {
+    if (durable.state() != Future.State.SUCCESS
+        && waiting.await(durable.thenApply(_ -> true), timeout).isEmpty()) {
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE, "this node's disk did not store the claim in time");
     }
-    waiting
-        .await(durable.thenApply(_ -> true), timeout)
-        .orElseThrow(
-            () ->
-                new KmsException(
-                    KmsException.Kind.UNAVAILABLE,
-                    "this node's disk did not store the claim in time"));
   }
 
   /** Answers deltas, and says which records don't count as held here. */
@@ -352,16 +331,13 @@ public final class Claims {
   /**
    * Stores a decided record, where there is nothing later, and pushes it at once.
    *
-   * @return whether it was stored
    * @throws io.novakms.model.KmsException UNAVAILABLE where the cluster has another master secret
    *     by now; STORAGE_FULL where there is no room for it
    */
-  boolean commit(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
-    boolean isNew = commitWithoutPush(secret, recordKey, record);
-    if (isNew) {
+  private void commit(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+    if (commitWithoutPush(secret, recordKey, record)) {
       pushSoon();
     }
-    return isNew;
   }
 
   /** Pushes the records that were committed without a push. */
@@ -369,15 +345,12 @@ public final class Claims {
     push.pushSoon();
   }
 
-  /** As {@link #commit}, for a caller that pushes several records together afterwards. */
+  /** As {@link #commit}, for a caller that pushes afterwards. Returns whether it was stored. */
   boolean commitWithoutPush(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
     RecordsUnderSecret stored = store.under(secret.hash());
     member.settled.add(recordKey, record);
     boolean isNew =
-        stored
-            .record(recordKey.app(), recordKey.key())
-            .filter(held -> !record.isLaterThan(held))
-            .isEmpty();
+        stored.record(recordKey.app(), recordKey.key()).map(record::isLaterThan).orElse(true);
     if (isNew) {
       stored.merge(recordKey.app(), record, context.self().get());
     }

@@ -42,11 +42,6 @@ final class LedgerChange<T> implements ChangeFunction {
   }
 
   @Override
-  public Optional<Result> answer(Seen seen) {
-    return Optional.empty();
-  }
-
-  @Override
   public synchronized Step decide(Found found, long timeMs, VectorClock clock, long sentMs) {
     RecentWrites past = found.whole(timeMs);
     Optional<Effect> earlier =

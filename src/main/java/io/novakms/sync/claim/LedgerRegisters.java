@@ -30,7 +30,7 @@ public final class LedgerRegisters {
   /** An update waits for this many write time-outs if other nodes keep getting ahead of it. */
   private static final int MAX_TIMEOUTS = 2;
 
-  private final Registers registers;
+  private final Claims claims;
   private final SyncContext context;
   private final ReplicatedWrites writes;
   private final boolean isJournalled;
@@ -47,7 +47,7 @@ public final class LedgerRegisters {
    */
   public LedgerRegisters(
       Claims claims, ReplicatedWrites writes, boolean isJournalled, Duration timeout) {
-    this.registers = new ClaimedRegisters(claims);
+    this.claims = claims;
     this.context = claims.context;
     this.writes = writes;
     this.isJournalled = isJournalled;
@@ -69,7 +69,7 @@ public final class LedgerRegisters {
    * that of another node. It returns at once if no other node has just used the ledger.
    */
   public void awaitTurn(String key) {
-    NodeTurns turns = registers.turns();
+    NodeTurns turns = claims.network.turns;
     // Turns only save work, so the update goes ahead however the wait ends.
     waiting.await(
         turns.turn(new RecordKey(LedgerKeys.NAMESPACE, key)).handle((due, failure) -> true),
@@ -78,7 +78,7 @@ public final class LedgerRegisters {
 
   /** Returns this node's copy of all records, which may lack the latest changes. */
   public RecordsUnderSecret local(VerifiedSecret secret) {
-    return registers.local(secret);
+    return claims.member.current(secret);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class LedgerRegisters {
     long deadline = context.ticker().nanos() + maxWait().toNanos();
     RecordKey recordKey = new RecordKey(LedgerKeys.NAMESPACE, key);
     LedgerChange<T> change = new LedgerChange<>(key, context.self().get(), update);
-    Operation operation = registers.operation(secret, recordKey, change);
+    Operation operation = new Operation(secret, recordKey, change, claims.network);
     Decided decided;
     try {
       // A read or a refusal needs no promise, and without one it delays no other node.
@@ -112,9 +112,7 @@ public final class LedgerRegisters {
         && (isJournalled || journals.mayExist())) {
       hold(secret, recordKey, decided.record().orElseThrow(), timeUntil(deadline));
     } else {
-      decided
-          .record()
-          .ifPresent(record -> registers.commitIfThereIsRoom(secret, recordKey, record));
+      decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
     }
     if (timeUntil(deadline).isNegative()) {
       throw undecided(key, "this node stood still for too long");
@@ -132,14 +130,14 @@ public final class LedgerRegisters {
    */
   public CompletableFuture<Void> start(VerifiedSecret secret, String key, LedgerUpdate<?> update) {
     LedgerChange<?> change = new LedgerChange<>(key, context.self().get(), update);
-    return registers
+    return claims
         .start(secret, new RecordKey(LedgerKeys.NAMESPACE, key), change)
         .thenRun(change::result);
   }
 
   private boolean wouldKeep(VerifiedSecret secret, String key, LedgerUpdate<?> update) {
     Optional<DataRecord> local = local(secret).get(LedgerKeys.NAMESPACE, key);
-    return update.apply(local, registers.nowMs()) instanceof LedgerUpdate.Keep;
+    return update.apply(local, claims.network.nowMs()) instanceof LedgerUpdate.Keep;
   }
 
   private Decided await(Operation operation) {
@@ -154,7 +152,7 @@ public final class LedgerRegisters {
   /** Waits for the journals, because some members keep what they accepted in memory only. */
   private void hold(
       VerifiedSecret secret, RecordKey recordKey, DataRecord record, Duration maxWait) {
-    Runnable store = () -> registers.commitForAcknowledgement(secret, recordKey, record);
+    Runnable store = () -> claims.commitForAcknowledgement(secret, recordKey, record);
     try {
       writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store, maxWait);
     } catch (KmsException e) {
@@ -164,14 +162,15 @@ public final class LedgerRegisters {
 
   /** Returns why this node refuses every update, however many members take part. */
   public Optional<Refusal> obstacle() {
-    Registers.Participants participants = registers.participants();
-    if (participants.isChanging()) {
+    claims.know();
+    int members = claims.network.members().size();
+    Set<Wallet> lacking = claims.natives.seen(claims.peers.get());
+    if (claims.recovery.isChanging()) {
       return Optional.of(
           new Refusal(
               "members_left", "several members left at once, and not all nodes know it yet"));
     }
-    int members = participants.count();
-    Set<Wallet> lacking = participants.withoutLedgers();
+
     if (members - lacking.size() >= new Majority(members).size()) {
       return Optional.empty();
     }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -123,14 +124,10 @@ public final class MemberJournals {
   }
 
   private boolean isAway(Wallet member) {
+    Predicate<PeerStatus> isThere = now -> now.servesPeers() || now.details().isStarting();
     return lastProbe
         .apply(member)
-        .filter(
-            probe ->
-                probe
-                    .status()
-                    .filter(now -> now.servesPeers() || now.details().isStarting())
-                    .isEmpty())
+        .filter(probe -> probe.status().filter(isThere).isEmpty())
         .isPresent();
   }
 

@@ -1,6 +1,5 @@
 package io.novakms.sync.claim;
 
-import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.RecordKey;
@@ -9,8 +8,6 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.KeyRecordName;
 import io.novakms.store.RecordsUnderSecret;
-import io.novakms.sync.SyncContext;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +22,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class OpenProposals {
   private final Claims claims;
   private final VerifiedSecret secret;
-  private final Map<RecordKey, DataRecord> found =
-      new ConcurrentSkipListMap<>(
-          Comparator.comparing((RecordKey key) -> key.app().value()).thenComparing(RecordKey::key));
+  private final Map<RecordKey, DataRecord> found = new ConcurrentSkipListMap<>(ClaimMemory.ORDER);
 
   /** Begins with the proposals that this node has accepted. */
   public OpenProposals(Claims claims, VerifiedSecret secret) {
@@ -49,7 +44,7 @@ public final class OpenProposals {
 
   /** Adds the proposals of {@code peer}. The future fails if the peer may have forgotten some. */
   public CompletableFuture<Void> addFrom(Peer peer) {
-    return addFrom(peer, Optional.empty(), 0);
+    return claims.fetch.readPages(secret, peer, this::note, Optional.empty(), 0);
   }
 
   /** Returns whether this node's store has all of them, or later records. */
@@ -74,33 +69,14 @@ public final class OpenProposals {
         .toList();
   }
 
-  private CompletableFuture<Void> addFrom(Peer peer, Optional<RecordKey> after, int taken) {
-    if (taken > 2 * ClaimMemory.MOST_KEYS) {
-      throw new NotAcknowledgedException("it reports more claims than the limit allows");
+  private void note(ClaimPageResponse page) {
+    if (claims.areAllAble() && !page.memory().isCaughtUp()) {
+      throw new NotAcknowledgedException("it has not caught up");
     }
-    SyncContext context = claims.context;
-    ClaimPageRequest request = new ClaimPageRequest(claims.memoryState().view(), after);
-    return context
-        .tryAsk(peer, request.toJson(), secret, context.requestTime())
-        .thenComposeAsync(
-            json -> {
-              ClaimPageResponse page = ClaimPageResponse.of(json, peer.wallet());
-              if (claims.areAllAble() && !page.memory().isCaughtUp()) {
-                throw new NotAcknowledgedException("it has not caught up");
-              }
-              Optional<RecordKey> last = Optional.empty();
-              for (ClaimPageResponse.KeyClaim claim : page.claims()) {
-                RecordKey key = claim.recordKey();
-                claim
-                    .accepted()
-                    .ifPresent(data -> note(key, claims.member.read(secret, key, data)));
-                last = Optional.of(key);
-              }
-              return page.more() && last.isPresent()
-                  ? addFrom(peer, last, taken + page.claims().size())
-                  : CompletableFuture.completedFuture(null);
-            },
-            context.scheduler());
+    for (ClaimPageResponse.KeyClaim claim : page.claims()) {
+      RecordKey key = claim.recordKey();
+      claim.accepted().ifPresent(data -> note(key, claims.member.read(secret, key, data)));
+    }
   }
 
   /** A note of use must not make a backup incomplete. */

@@ -11,7 +11,6 @@ import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
-import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.ChangeFunction.End;
 import io.novakms.sync.claim.ChangeFunction.Propose;
 import io.novakms.sync.claim.ChangeFunction.Replace;
@@ -83,24 +82,11 @@ final class Operation {
      */
     Ballot ballot(VerifiedSecret secret, RecordKey recordKey, long latestMs, long mostMs);
 
-    /** The clock of a record that this node writes at {@code timeMs}. */
-    VectorClock clock(VectorClock seen, long timeMs);
-
     /** This node's wall time. */
     long nowMs();
 
-    /**
-     * Asks {@code members}; {@link #take} and {@link #failed} get what they say.
-     *
-     * @param ballot what to promise; empty where nothing is
-     * @param proposal what to accept instead
-     */
-    void ask(
-        Operation operation,
-        Round round,
-        Set<Wallet> members,
-        Optional<Ballot> ballot,
-        Optional<Proposal> proposal);
+    /** Asks {@code members}; {@link #take} and {@link #failed} get what they say. */
+    void ask(Operation operation, Round round, Set<Wallet> members);
 
     /** Runs {@code next} a little later, by chance, and the later the more {@code attempts}. */
     void later(RecordKey recordKey, int attempts, Runnable next);
@@ -111,10 +97,15 @@ final class Operation {
 
   /** One question to all members, and what they said so far. */
   static final class Round {
+    /** What to promise; empty if nothing is. */
+    final Optional<Ballot> ballot;
+
+    /** What to accept instead. */
+    final Optional<Proposal> proposal;
+
     private final Set<Wallet> members;
     private final Quorum quorum;
-    private final Optional<Ballot> ballot;
-    private final Optional<Proposal> proposal;
+
     private final Result ifAccepted;
     private final Map<Wallet, Reply> done = new HashMap<>();
     private final Set<Wallet> against = new HashSet<>();
@@ -216,16 +207,6 @@ final class Operation {
     return missing;
   }
 
-  /** Whether a member had no room for the claim. */
-  synchronized boolean isFull() {
-    return isFull;
-  }
-
-  /** Returns whether a member refused a ballot as too far ahead of its own clock. */
-  synchronized boolean isAhead() {
-    return mostMs != Long.MAX_VALUE;
-  }
-
   /** Returns whether a member refused a ballot because another operation had a later one. */
   synchronized boolean wasOvertaken() {
     return wasOvertaken;
@@ -249,11 +230,11 @@ final class Operation {
   }
 
   /** Explains to a client why there is no decision. */
-  String whyUndecided() {
-    if (isAhead()) {
+  synchronized String whyUndecided() {
+    if (mostMs != Long.MAX_VALUE) {
       return "this node's clock is too far ahead of another member's; correct the nodes' clocks";
     }
-    if (isFull()) {
+    if (isFull) {
       return "members keep claims of too many keys; try again in a few minutes";
     }
     Set<Wallet> others = missing();
@@ -308,7 +289,7 @@ final class Operation {
         firstSentMs = Math.min(firstSentMs, lastSentMs);
       }
     }
-    network.ask(this, next, next.members, ballot, proposal);
+    network.ask(this, next, next.members);
   }
 
   /** A member answered {@code asked}. */
@@ -362,7 +343,7 @@ final class Operation {
         // A message may be lost; or they are slow, and what they answer late counts, too. A member
         // that is down is no reason to start over: the next round would be just as slow.
         Set<Wallet> silent = asked.missing();
-        next = () -> network.ask(this, asked, silent, asked.ballot, asked.proposal);
+        next = () -> network.ask(this, asked, silent);
       } else {
         next = again(asked);
       }
@@ -440,7 +421,7 @@ final class Operation {
     long timeMs = ballot.map(Ballot::timeMs).orElseGet(network::nowMs);
     Found found = answered.asOf(Math.min(timeMs, network.nowMs()));
     boolean mayEnd = ballot.isPresent() || found.isSettled();
-    Step step = wish.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
+    Step step = wish.decide(found, timeMs, found.clock().raised(network.self(), timeMs), sent);
     if (step instanceof End end && mayEnd) {
       // Else it is what one member accepted, maybe: nobody may see that yet.
       Optional<DataRecord> decided = found.isSettled() ? found.record() : Optional.empty();

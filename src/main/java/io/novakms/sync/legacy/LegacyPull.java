@@ -225,12 +225,10 @@ final class LegacyPull {
       }
     }
     // Who is no member any more can't be waited for.
-    asked.entrySet().removeIf(waiting -> !peers.containsKey(waiting.getKey()) && gone(waiting));
-  }
-
-  private boolean gone(Map.Entry<Wallet, CompletableFuture<Coverage>> waiting) {
-    CompletableFuture<Coverage> result = waiting.getValue();
-    return unsent.add(() -> result.complete(Coverage.SILENT));
+    for (Wallet gone : asked.keySet().stream().filter(one -> !peers.containsKey(one)).toList()) {
+      CompletableFuture<Coverage> result = asked.remove(gone);
+      unsent.add(() -> result.complete(Coverage.SILENT));
+    }
   }
 
   private void start(LegacyPeer peer, VerifiedSecret secret) {

@@ -36,31 +36,17 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>Answers under way share the memory budget for long bodies. A request that exceeds it is
  * refused as unavailable; a single answer always fits.
+ *
+ * @param feed the changes of the store
+ * @param maxPayloadBytes how long an envelope may be: {@code MAX_SYNC_PAYLOAD_BYTES}, or less
+ * @param isComplete whether this node has all data itself under that secret
+ * @param clock says what has expired
  */
-final class SnapshotHandler implements SyncHandler {
+record SnapshotHandler(
+    ChangeFeed feed, long maxPayloadBytes, Predicate<SecretHash> isComplete, Clock clock)
+    implements SyncHandler {
   /** How many records are read at once. */
   private static final int SLICE = 1000;
-
-  private final ChangeFeed feed;
-  private final long maxBytes;
-  private final Predicate<SecretHash> isComplete;
-  private final Clock clock;
-
-  /**
-   * A handler.
-   *
-   * @param feed the changes of the store
-   * @param maxPayloadBytes how long an envelope may be: {@code MAX_SYNC_PAYLOAD_BYTES}, or less
-   * @param isComplete whether this node has all data itself under that secret
-   * @param clock says what has expired
-   */
-  SnapshotHandler(
-      ChangeFeed feed, long maxPayloadBytes, Predicate<SecretHash> isComplete, Clock clock) {
-    this.feed = feed;
-    this.isComplete = isComplete;
-    this.clock = clock;
-    this.maxBytes = Payload.room(maxPayloadBytes);
-  }
 
   @Override
   public ObjectNode answer(SyncRequest request) {
@@ -84,7 +70,7 @@ final class SnapshotHandler implements SyncHandler {
       List<Change> live =
           slice.changes().stream().filter(change -> !change.record().isExpired(now)).toList();
       bytes += live.stream().mapToLong(c -> Payload.maxBytes(c.record())).sum();
-      if (bytes > maxBytes) {
+      if (bytes > Payload.room(maxPayloadBytes)) {
         throw new KmsException(
             Kind.TOO_LARGE,
             "the snapshot does not fit into one answer: ask for it in pages (snapshot_page), or"

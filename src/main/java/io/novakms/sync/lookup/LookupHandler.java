@@ -21,24 +21,13 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Says what this node holds under some keys, and whether it has caught up: answers a {@link
  * LookupRequest}. A tombstone and an expired value are reported like any record.
+ *
+ * @param store what is looked into
+ * @param catchUp whether this node has caught up
+ * @param limit how large an answer may be
  */
-public final class LookupHandler implements SyncHandler {
-  private final DataStore store;
-  private final CatchUp catchUp;
-  private final BatchLimit limit;
-
-  /**
-   * A handler.
-   *
-   * @param store what is looked into
-   * @param catchUp whether this node has caught up
-   * @param limit how large an answer may be
-   */
-  public LookupHandler(DataStore store, CatchUp catchUp, BatchLimit limit) {
-    this.store = store;
-    this.catchUp = catchUp;
-    this.limit = limit;
-  }
+public record LookupHandler(DataStore store, CatchUp catchUp, BatchLimit limit)
+    implements SyncHandler {
 
   @Override
   public ObjectNode answer(SyncRequest request) {

@@ -94,9 +94,7 @@ final class PeerLookups {
   void answered(List<KeyLookup> rest) {
     isAsked = false;
     isFailing = false;
-    for (int i = rest.size() - 1; i >= 0; i--) {
-      waiting.addFirst(rest.get(i));
-    }
+    rest.reversed().forEach(waiting::addFirst);
   }
 
   /** The request failed; returns the questions that waited for the next one. */

@@ -41,14 +41,10 @@ public final class Departures {
   private final Map<Wallet, Departure> departures = new HashMap<>();
 
   /** One removal of one member. */
-  private static final class Departure {
-    private final long noticedNanos;
+  private final class Departure {
+    private final long noticedNanos = ticker.nanos();
     private boolean isAsked;
     private boolean isConfirmed;
-
-    Departure(long noticedNanos) {
-      this.noticedNanos = noticedNanos;
-    }
   }
 
   /**
@@ -84,7 +80,7 @@ public final class Departures {
       }
     }
     departures.keySet().retainAll(removed);
-    removed.forEach(wallet -> departures.putIfAbsent(wallet, new Departure(ticker.nanos())));
+    removed.forEach(wallet -> departures.putIfAbsent(wallet, new Departure()));
     publish();
   }
 

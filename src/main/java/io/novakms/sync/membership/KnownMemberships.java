@@ -122,19 +122,9 @@ public final class KnownMemberships {
    * @throws IllegalArgumentException if it names a block that can't exist yet
    */
   void learn(MembershipLog theirs) {
-    long latest =
-        Math.max(
-            node.clock().instant().getEpochSecond(),
-            node.peers()
-                .get()
-                .block()
-                .map(ChainPosition::of)
-                .map(ChainPosition::seconds)
-                .orElse(0L));
-    if (theirs
-        .newest()
-        .filter(r -> r.seenAt().seconds() - latest > MAX_AHEAD.toSeconds())
-        .isPresent()) {
+    long readAt = node.peers().get().block().map(at -> at.timestamp().getEpochSecond()).orElse(0L);
+    long latest = Math.max(node.clock().instant().getEpochSecond(), readAt) + MAX_AHEAD.toSeconds();
+    if (theirs.newest().filter(roster -> roster.seenAt().seconds() > latest).isPresent()) {
       throw new IllegalArgumentException("a membership must not be read at a future block");
     }
     boolean wasBehind = isBehind();

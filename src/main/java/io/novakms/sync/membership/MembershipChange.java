@@ -173,7 +173,7 @@ public final class MembershipChange {
 
   private CompletableFuture<MembershipReport> exchange(VerifiedSecret secret, Peer peer) {
     return context
-        .tryAsk(peer, report(secret).toRequest(), secret, context.requestTime())
+        .ask(peer, report(secret).toRequest(), secret)
         .thenApplyAsync(
             response -> {
               MembershipReport theirs = MembershipReport.ofResponse(response, peer.wallet());

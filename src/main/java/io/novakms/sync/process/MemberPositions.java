@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -184,16 +183,10 @@ public final class MemberPositions {
       throw new IllegalArgumentException("the file is damaged");
     }
     secretLine = text.lines().filter(line -> line.startsWith(SECRET)).findFirst().orElse("");
-    text.lines()
-        .map(LINE::matcher)
-        .filter(Matcher::matches)
-        .forEach(
-            line ->
-                JournalPosition.parse(line.group(3))
-                    .ifPresent(
-                        at ->
-                            heard.put(
-                                Wallet.parse(line.group(1)), new Heard(line.group(2), at, 0))));
+    for (Matcher line : text.lines().map(LINE::matcher).filter(Matcher::matches).toList()) {
+      JournalPosition.parse(line.group(3))
+          .ifPresent(at -> heard.put(Wallet.parse(line.group(1)), new Heard(line.group(2), at, 0)));
+    }
     isLoaded = true;
   }
 
@@ -232,16 +225,11 @@ public final class MemberPositions {
     // After a restart, this node must raise an unread objection again.
     Map<Wallet, Heard> kept = new TreeMap<>(heard);
     objections.forEach((member, open) -> kept.put(member, open.earlier()));
-    return kept.entrySet().stream()
-        .map(
-            one ->
-                "1 "
-                    + one.getKey().address()
-                    + " "
-                    + one.getValue().process()
-                    + " "
-                    + one.getValue().position()
-                    + "\n")
-        .collect(Collectors.joining("", "", secretLine + "\n"));
+    StringBuilder lines = new StringBuilder();
+    kept.forEach(
+        (member, last) ->
+            lines.append(
+                "1 " + member.address() + " " + last.process() + " " + last.position() + "\n"));
+    return lines + secretLine + "\n";
   }
 }

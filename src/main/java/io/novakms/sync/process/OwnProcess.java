@@ -16,6 +16,7 @@ import io.novakms.peer.ProcessProbe;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.Waits;
 import io.novakms.sync.process.OwnUrl.Target;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustKeeper;
@@ -125,16 +126,11 @@ public final class OwnProcess {
       return Optional.of(new NotReady(Reason.DUPLICATE_NODE, detail));
     }
     Optional<String> fault = url.lastingFault();
-    report(
-        fault
-            .map(
-                why ->
-                    shown
-                        + " does not lead to this node: "
-                        + why
-                        + ". Check the context root, the port and any proxy, or run 'nova-kms registry update'")
-            .or(() -> disputed(shown)),
-        Level.WARNING);
+    String remedy =
+        ". Check the context root, the port and any proxy, or run 'nova-kms registry update'";
+    Optional<String> wrong =
+        fault.map(why -> shown + " does not lead to this node: " + why + remedy);
+    report(wrong.or(() -> disputed(shown)), Level.WARNING);
     if (fault.isPresent()
         && url.says(Verdict.UNCONFIRMED)
         && isContinued()

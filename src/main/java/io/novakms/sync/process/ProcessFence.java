@@ -23,9 +23,11 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.ProcessProbe;
+import io.novakms.peer.ProcessProbe.Sighting;
 import io.novakms.sync.CaughtUpPoll;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
+import io.novakms.sync.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -159,13 +161,11 @@ public final class ProcessFence extends AmendingTransport {
     return member.judge(sender, atUrl);
   }
 
-  private CompletableFuture<ProcessProbe.Sighting> probe(Peer peer, SyncMac mac) {
+  private CompletableFuture<Sighting> probe(Peer peer, SyncMac mac) {
     return peer.address()
         .map(url -> parts.probe().ask(url, peer.wallet(), mac))
         .orElseGet(
-            () ->
-                CompletableFuture.completedFuture(
-                    ProcessProbe.Sighting.silence("it has no usable URL")));
+            () -> CompletableFuture.completedFuture(Sighting.silence("it has no usable URL")));
   }
 
   private Optional<String> await(MemberProcess.Probing probing) {
@@ -173,8 +173,7 @@ public final class ProcessFence extends AmendingTransport {
     if (!left.isNegative()) {
       Waits.atMost(left, probing.result(), parts.scheduler());
     }
-    return Optional.ofNullable(probing.result().getNow(null))
-        .flatMap(ProcessProbe.Sighting::process);
+    return Optional.ofNullable(probing.result().getNow(null)).flatMap(Sighting::process);
   }
 
   private MemberProcess member(Peer peer) {

@@ -35,19 +35,20 @@ record ProcessStatement(
   /** Reads the field; empty if {@code message} has none, as those of native nodes. */
   static Optional<ProcessStatement> of(JsonNode message) {
     JsonNode field = message.path(FIELD);
-    return Optional.of(field.path("id").asString(""))
-        .filter(id -> ProcessProbe.TOKEN.matcher(id).matches())
-        .map(
-            id ->
-                new ProcessStatement(
-                    id,
-                    field.path("cleared").booleanValue(false),
-                    JournalPosition.parse(field.path("base").asString("")),
-                    JournalPosition.parse(field.path("position").asString("")),
-                    field.path("owed").booleanValue(false),
-                    LenientJson.coerced(field.path("phase")),
-                    field.path("whole").booleanValue(false),
-                    LenientJson.coerced(field.path("progress"))));
+    String id = field.path("id").asString("");
+    if (!ProcessProbe.TOKEN.matcher(id).matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ProcessStatement(
+            id,
+            field.path("cleared").booleanValue(false),
+            JournalPosition.parse(field.path("base").asString("")),
+            JournalPosition.parse(field.path("position").asString("")),
+            field.path("owed").booleanValue(false),
+            LenientJson.coerced(field.path("phase")),
+            field.path("whole").booleanValue(false),
+            LenientJson.coerced(field.path("progress"))));
   }
 
   /** Adds the field to {@code message}, and returns the field. */

@@ -11,6 +11,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.Waits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -97,7 +98,7 @@ public final class ProcessWatch {
   /** Exchanges statements with {@code peer}. Unlike the other methods, any thread may call it. */
   public CompletableFuture<?> push(Peer peer, VerifiedSecret secret) {
     return context
-        .tryAsk(peer, emptyPush(), secret, context.requestTime())
+        .ask(peer, emptyPush(), secret)
         .thenAccept(
             response ->
                 DeltaResponse.of(response, 0, peer.wallet())
@@ -110,8 +111,7 @@ public final class ProcessWatch {
    * not open. Any thread may call it.
    */
   public CompletableFuture<JsonNode> exchangeReports(Peer peer, VerifiedSecret secret) {
-    ObjectNode request = emptyPush().put(DeltaHandler.REPORTS_ONLY, true);
-    return context.tryAsk(peer, request, secret, context.requestTime());
+    return context.ask(peer, emptyPush().put(DeltaHandler.REPORTS_ONLY, true), secret);
   }
 
   /**

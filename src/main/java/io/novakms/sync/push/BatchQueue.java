@@ -3,6 +3,7 @@ package io.novakms.sync.push;
 import io.novakms.model.AppId;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
+import io.novakms.sync.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -47,15 +46,11 @@ public final class BatchQueue {
 
   private record Batch(int writes, CompletableFuture<Void> turn) {}
 
-  private static final class AppQueue {
+  private final class AppQueue {
     /** The running batches, followed by the waiting ones. */
     private final List<Batch> batches = new ArrayList<>();
 
-    private long pauseEndNanos;
-
-    AppQueue(long nowNanos) {
-      pauseEndNanos = nowNanos;
-    }
+    private long pauseEndNanos = ticker.nanos();
   }
 
   BatchQueue(Scheduler scheduler, Ticker ticker) {
@@ -76,7 +71,10 @@ public final class BatchQueue {
     Batch batch = new Batch(writes, new CompletableFuture<>());
     try {
       start(add(app, batch));
-      return awaitTurn(batch, maxWait(app)) ? Optional.of(work.get()) : Optional.empty();
+      if (!batch.turn().isDone()) {
+        Waits.atMost(maxWait(app), batch.turn(), scheduler);
+      }
+      return batch.turn().isDone() ? Optional.of(work.get()) : Optional.empty();
     } finally {
       start(remove(app, batch));
     }
@@ -93,7 +91,7 @@ public final class BatchQueue {
   }
 
   private synchronized List<Batch> add(AppId app, Batch batch) {
-    AppQueue queue = queues.computeIfAbsent(app, id -> new AppQueue(ticker.nanos()));
+    AppQueue queue = queues.computeIfAbsent(app, _ -> new AppQueue());
     queue.batches.add(batch);
     return withinLimit(queue.batches);
   }
@@ -131,19 +129,5 @@ public final class BatchQueue {
 
   private static void start(List<Batch> batches) {
     batches.forEach(batch -> batch.turn().complete(null));
-  }
-
-  private boolean awaitTurn(Batch batch, Duration maxWait) {
-    try {
-      if (!batch.turn().isDone()) {
-        scheduler.await(batch.turn(), maxWait);
-      }
-      return true;
-    } catch (TimeoutException | ExecutionException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 }

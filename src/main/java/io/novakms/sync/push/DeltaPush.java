@@ -16,6 +16,7 @@ import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.Waits;
 import io.novakms.sync.repair.DeliveryCheck;
 import java.time.Clock;
 import java.time.Duration;
@@ -28,8 +29,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -126,7 +125,7 @@ public final class DeltaPush {
    */
   public String push(VerifiedSecret secret, PeerSet peers) {
     health.refresh(peers);
-    return locked(
+    locked(
         () -> {
           long now = ticker.nanos();
           long head = feed.head();
@@ -141,10 +140,9 @@ public final class DeltaPush {
           if (round) {
             replicators.all().forEach(replicator -> replicator.owe(head));
           }
-          queue.update(replicators.all(), now);
-          dispatch(now);
-          return summary();
+          requeue(now);
         });
+    return summary();
   }
 
   /**
@@ -158,26 +156,16 @@ public final class DeltaPush {
    * @return whether every peer has acknowledged everything
    */
   public boolean flush(WriteConcern concern, long last, Duration time) {
-    Flush flush =
-        locked(
-            () -> {
-              replicators.all().forEach(PeerReplicator::retryNow);
-              Flush begun = new Flush(new CompletableFuture<>(), concern, feed.head(), last);
-              flushes.add(begun);
-              pushNow();
-              return begun;
-            });
-    try {
-      context.scheduler().await(flush.over(), time);
-    } catch (TimeoutException e) {
-      // The pushes under way go on.
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the end of a flush can't fail", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    locked(
+        () -> {
+          replicators.all().forEach(PeerReplicator::retryNow);
+          flushes.add(new Flush(over, concern, feed.head(), last));
+          pushNow();
+        });
+    Waits.atMost(time, over, context.scheduler());
     synchronized (this) {
-      flushes.remove(flush);
+      flushes.removeIf(flush -> flush.over() == over);
       return replicators.isCaughtUp();
     }
   }
@@ -252,18 +240,12 @@ public final class DeltaPush {
         () -> {
           records.forEach(PendingWrite::stored);
           pushNow();
-          return null;
         });
   }
 
   /** Pushes what is pending to every peer at once, and returns. */
   public void pushSoon() {
-    locked(
-        List::of,
-        () -> {
-          pushNow();
-          return null;
-        });
+    locked(List::of, this::pushNow);
   }
 
   /**
@@ -274,20 +256,19 @@ public final class DeltaPush {
    *     where a push to it failed
    */
   public CompletableFuture<OptionalLong> deliver(Wallet peer) {
-    return locked(
+    CompletableFuture<OptionalLong> over = new CompletableFuture<>();
+    locked(
         () -> {
-          long now = ticker.nanos();
-          Delivery delivery = new Delivery(peer, feed.head(), new CompletableFuture<>());
-          deliveries.add(delivery);
-          Optional<PeerReplicator> replicator = replicators.of(peer);
-          if (replicator.filter(known -> !known.isPast(delivery.head())).isPresent()) {
-            replicator.get().owe(delivery.head());
-            replicator.get().hurry();
-            queue.update(replicators.all(), now);
-            dispatch(now);
+          long head = feed.head();
+          deliveries.add(new Delivery(peer, head, over));
+          Optional<PeerReplicator> behind = replicators.of(peer).filter(one -> !one.isPast(head));
+          if (behind.isPresent()) {
+            behind.get().owe(head);
+            behind.get().hurry();
+            requeue(ticker.nanos());
           }
-          return delivery.over();
         });
+    return over;
   }
 
   /** Returns the objections to the time of {@code write} so far. */
@@ -356,8 +337,7 @@ public final class DeltaPush {
   private void pushNow() {
     long now = ticker.nanos();
     replicators.hurry(feed.head(), now);
-    queue.update(replicators.all(), now);
-    dispatch(now);
+    requeue(now);
     if (!retries && !stopped) {
       retries = true;
       context.scheduler().after(RETRY, this::retry);
@@ -374,7 +354,6 @@ public final class DeltaPush {
           if (!writes.isEmpty() || !flushes.isEmpty()) {
             pushNow();
           }
-          return null;
         });
   }
 
@@ -382,7 +361,7 @@ public final class DeltaPush {
     return replicator.progress(feed.head(), ticker.nanos());
   }
 
-  private String summary() {
+  private synchronized String summary() {
     Collection<PeerReplicator> all = replicators.all();
     long behind = all.stream().filter(PeerReplicator::isOverdue).count();
     long failing = all.stream().filter(one -> one.failures() > 0).count();
@@ -408,8 +387,12 @@ public final class DeltaPush {
         () -> {
           paused.remove(replicator);
           dispatch(ticker.nanos());
-          return null;
         });
+  }
+
+  private void requeue(long now) {
+    queue.update(replicators.all(), now);
+    dispatch(now);
   }
 
   private void dispatch(long now) {
@@ -455,9 +438,7 @@ public final class DeltaPush {
         () -> {
           long now = ticker.nanos();
           replicator.checked(check, outcome, feed.head(), now);
-          queue.update(replicators.all(), now);
-          dispatch(now);
-          return null;
+          requeue(now);
         });
   }
 
@@ -494,44 +475,39 @@ public final class DeltaPush {
     return reported;
   }
 
+  /** Notes the end of a batch, under the lock. */
   private void finish(Started done, DeltaResponse ack, Throwable failure) {
-    locked(
-        () -> {
-          PeerReplicator replicator = done.replicator();
-          if (!replicator.isRunning(done.batch())) {
-            return null;
-          }
-          long now = ticker.nanos();
-          boolean goOn;
-          if (failure != null) {
-            goOn = replicator.failed(done.batch(), PushFailure.logged("a push", failure), now);
-          } else if (hidesAWrite(ack, done.batch())) {
-            goOn = replicator.tookPart(done.batch(), now);
-          } else {
-            goOn = replicator.acknowledged(done.batch(), ack, feed.head(), now);
-          }
-          if (failure == null) {
-            replicators.answered(replicator);
-          }
-          if (failure == null && ack.rejected() == 0) {
-            ack.view()
-                .ifPresent(
-                    answer ->
-                        writes.acknowledged(
-                            done.batch().changes(), replicator.memory(), answer, ack.uncounted()));
-          }
-          if (failure == null) {
-            replicators.identify(replicator, feed.head(), now);
-          }
-          if (goOn) {
-            serve(replicator, now);
-          }
-          if (!replicator.isRunning()) {
-            queue.end(replicator, now);
-          }
-          dispatch(now);
-          return null;
-        });
+    PeerReplicator replicator = done.replicator();
+    if (!replicator.isRunning(done.batch())) {
+      return;
+    }
+    long now = ticker.nanos();
+    boolean goOn =
+        failure == null
+            ? acknowledged(replicator, done.batch(), ack, now)
+            : replicator.failed(done.batch(), PushFailure.logged("a push", failure), now);
+    if (goOn) {
+      serve(replicator, now);
+    }
+    if (!replicator.isRunning()) {
+      queue.end(replicator, now);
+    }
+    dispatch(now);
+  }
+
+  /** Returns whether to go on at once. */
+  private boolean acknowledged(
+      PeerReplicator replicator, BatchPush batch, DeltaResponse ack, long now) {
+    boolean goOn =
+        hidesAWrite(ack, batch)
+            ? replicator.tookPart(batch, now)
+            : replicator.acknowledged(batch, ack, feed.head(), now);
+    replicators.answered(replicator);
+    if (ack.rejected() == 0 && ack.view().isPresent()) {
+      writes.acknowledged(batch.changes(), replicator.memory(), ack.view().get(), ack.uncounted());
+    }
+    replicators.identify(replicator, feed.head(), now);
+    return goOn;
   }
 
   /** Whether a peer that took a part of {@code batch} may hold a write that is waited for. */
@@ -541,8 +517,8 @@ public final class DeltaPush {
         && writes.isAmong(batch.changes());
   }
 
-  private <T> T locked(Supplier<T> work) {
-    return locked(writes::all, work);
+  private void locked(Runnable work) {
+    locked(writes::all, work);
   }
 
   /**
@@ -553,13 +529,12 @@ public final class DeltaPush {
    * @param affected the writes that {@code work} can complete. A request must not look at all of
    *     them, because hundreds of requests would then keep the lock from the tick and the pushes
    */
-  private <T> T locked(Supplier<Collection<PendingWrite>> affected, Supplier<T> work) {
-    T result;
+  private void locked(Supplier<Collection<PendingWrite>> affected, Runnable work) {
     List<Started> unsent;
     List<Runnable> unreported;
     List<Runnable> unchecked;
     synchronized (this) {
-      result = work.get();
+      work.run();
       replicators.settle(affected.get());
       // Before the first push the peers are not known.
       feed.acknowledged(signer == null ? ChangeFeed.UNKNOWN : replicators.acknowledgedTo());
@@ -572,10 +547,10 @@ public final class DeltaPush {
       unreported = deliveries.isEmpty() ? List.of() : ended(ticker.nanos());
     }
     for (Started next : unsent) {
-      next.batch().start(LogContext.carried((ack, failure) -> finish(next, ack, failure)));
+      next.batch()
+          .start(LogContext.carried((ack, failure) -> locked(() -> finish(next, ack, failure))));
     }
     unchecked.forEach(Runnable::run);
     unreported.forEach(Runnable::run);
-    return result;
   }
 }

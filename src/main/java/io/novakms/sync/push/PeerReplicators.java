@@ -7,6 +7,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
+import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Incarnations;
 import io.novakms.store.ChangeFeed;
 import java.time.Duration;
@@ -163,16 +164,13 @@ final class PeerReplicators {
    * is a debtor: the largest where this node is enough by itself.
    */
   long heldTo(WriteConcern concern) {
-    int own = concern == WriteConcern.LOCAL || tools.context().catchUp().trust().mayVouch() ? 1 : 0;
+    CatchUp catchUp = tools.context().catchUp();
+    int own = concern == WriteConcern.LOCAL || catchUp.trust().mayVouch() ? 1 : 0;
     if (members == null) {
       // Before the first push there are no replicators, however many members there are.
-      boolean isEnough =
-          tools
-              .context()
-              .catchUp()
-              .members()
-              .map(known -> new Majority(1 + known.all().size()).replicas(concern) == own)
-              .orElse(false);
+      Optional<Majority> known =
+          catchUp.members().map(others -> new Majority(1 + others.all().size()));
+      boolean isEnough = known.filter(majority -> majority.replicas(concern) == own).isPresent();
       return isEnough ? Long.MAX_VALUE : ChangeFeed.START;
     }
     int enough = new Majority(1 + byWallet.size() + unreached()).replicas(concern) - own;

@@ -95,20 +95,20 @@ final class PendingWrite {
    * A member acknowledged {@code record}, which has the same key.
    *
    * @param claimedMs until which time that member counts no write of the key as held
+   * @param predecessor what it held before it merged the record
    */
-  void acknowledged(DataRecord record, int memory, IncarnationView view, long claimedMs) {
-    acks.merge(
-        view.member(),
-        new Ack(record.version().counter(self), memory, view, claimedMs),
-        (former, latest) ->
-            former.memory() == latest.memory() && former.counter() > latest.counter()
-                ? former
-                : latest);
-  }
-
-  /** {@code member} held {@code predecessor} before it merged {@code record}. */
-  void met(DataRecord record, Wallet member, Optional<Predecessor> predecessor) {
-    order.add(member, record.version().counter(self), predecessor);
+  void acknowledged(
+      DataRecord record,
+      int memory,
+      IncarnationView view,
+      long claimedMs,
+      Optional<Predecessor> predecessor) {
+    Ack ack = new Ack(record.version().counter(self), memory, view, claimedMs);
+    Ack former = acks.get(view.member());
+    if (former == null || former.memory() != memory || former.counter() <= ack.counter()) {
+      acks.put(view.member(), ack);
+    }
+    order.add(view.member(), ack.counter(), predecessor);
   }
 
   /** Declares that the write's time is later than that of all writes acknowledged before it. */

@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import io.novakms.message.Predecessor;
 import io.novakms.message.RecordKey;
 import io.novakms.message.UncountedWrites;
 import io.novakms.quorum.IncarnationView;
@@ -27,15 +28,10 @@ final class PendingWrites {
 
   void remove(PendingWrite write) {
     Place place = writes.remove(write);
-    if (place == null) {
-      return;
+    if (place != null) {
+      byKey.get(place.recordKey()).remove(write);
+      byKey.remove(place.recordKey(), Set.of());
     }
-    byKey.computeIfPresent(
-        place.recordKey(),
-        (same, those) -> {
-          those.remove(write);
-          return those.isEmpty() ? null : those;
-        });
   }
 
   /** Returns a position of the change feed that precedes the records of all waiting writes. */
@@ -65,16 +61,10 @@ final class PendingWrites {
     }
     for (Change change : changes) {
       RecordKey recordKey = new RecordKey(change.app(), change.record().key());
-      byKey
-          .getOrDefault(recordKey, Set.of())
-          .forEach(
-              write -> {
-                write.acknowledged(change.record(), memory, view, uncounted.untilMs(recordKey));
-                write.met(
-                    change.record(),
-                    view.member(),
-                    Optional.ofNullable(uncounted.predecessors().get(recordKey)));
-              });
+      for (PendingWrite write : byKey.getOrDefault(recordKey, Set.of())) {
+        Optional<Predecessor> held = Optional.ofNullable(uncounted.predecessors().get(recordKey));
+        write.acknowledged(change.record(), memory, view, uncounted.untilMs(recordKey), held);
+      }
     }
   }
 

@@ -14,9 +14,11 @@ import io.novakms.store.DataRecord;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.Payload;
+import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -31,12 +33,19 @@ public final class ReplicatedWrites {
   /** The code of a write that too few members hold in time (protocol, section 6). */
   public static final String NOT_REPLICATED = "not_replicated";
 
-  private final DeltaPush push;
-  private final DurableLog log;
-  private final KmsConfig.Writes settings;
-  private final Ticker ticker;
+  // Shared with WriteRounds.
+  final DeltaPush push;
+  final DurableLog log;
+  final KmsConfig.Writes settings;
+  final WriteListener listener;
+  final Ticker ticker;
+  final WaitingRequests waiting;
+  final LongAdder notReplicated;
+
+  /** Empty where no promise can stand against a write: for decided records, and in the warm-up. */
+  final Optional<ClaimedKeys> claimed;
+
   private final BatchQueue batches;
-  private final WriteRounds rounds;
 
   /**
    * A write that enough members hold.
@@ -101,7 +110,10 @@ public final class ReplicatedWrites {
     this.settings = settings;
     this.ticker = ticker;
     this.batches = new BatchQueue(scheduler, ticker);
-    this.rounds = new WriteRounds(push, log, settings.concern(), listener, scheduler, ticker);
+    this.listener = listener;
+    this.waiting = new WaitingRequests(scheduler, ticker);
+    this.notReplicated = new LongAdder();
+    this.claimed = Optional.empty();
   }
 
   private ReplicatedWrites(ReplicatedWrites shared, ClaimedKeys keys) {
@@ -110,7 +122,10 @@ public final class ReplicatedWrites {
     this.settings = shared.settings;
     this.ticker = shared.ticker;
     this.batches = shared.batches;
-    this.rounds = new WriteRounds(shared.rounds, keys);
+    this.listener = shared.listener;
+    this.waiting = shared.waiting;
+    this.notReplicated = shared.notReplicated;
+    this.claimed = Optional.of(keys);
   }
 
   /**
@@ -158,7 +173,8 @@ public final class ReplicatedWrites {
    */
   public List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes, long askedAt) {
     WriteDeadlines deadlines = push.deadlines(settings.timeout(), askedAt, Optional.empty());
-    return deadlines.mayStamp() ? rounds.run(writes, false, deadlines) : rounds.refuse(writes);
+    WriteRounds rounds = new WriteRounds(this, deadlines);
+    return deadlines.mayStamp() ? rounds.run(writes, false) : rounds.refuse(writes);
   }
 
   /**
@@ -183,7 +199,8 @@ public final class ReplicatedWrites {
 
   private List<Attempt<Optional<Replicated>>> runDecided(
       List<Write> writes, Optional<Duration> maxWait) {
-    return rounds.run(writes, true, push.deadlines(settings.timeout(), ticker.nanos(), maxWait));
+    WriteDeadlines deadlines = push.deadlines(settings.timeout(), ticker.nanos(), maxWait);
+    return new WriteRounds(this, deadlines).run(writes, true);
   }
 
   /**
@@ -208,11 +225,11 @@ public final class ReplicatedWrites {
 
   /** How many writes wait for members now. */
   public int waiting() {
-    return rounds.waiting();
+    return waiting.count();
   }
 
   /** How many writes since the start too few members held in time. */
   public long notReplicated() {
-    return rounds.notReplicated();
+    return notReplicated.sum();
   }
 }

@@ -2,17 +2,13 @@ package io.novakms.sync.push;
 
 import static io.novakms.sync.push.ReplicatedWrites.NOT_REPLICATED;
 
-import io.novakms.journal.DurableLog;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.store.LedgerKeys;
 import io.novakms.sync.ClaimedKeys;
-import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.sync.push.ReplicatedWrites.Write;
 import java.time.Duration;
@@ -21,65 +17,25 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Takes writes through their rounds: a first push, a second one if members object to the timestamp,
- * and a claim if a promise stands against them. Thread-safe.
+ * Takes the writes of one request through their rounds: a first push, a second one if members
+ * object to the timestamp, and a claim if a promise stands against them. Used by the thread of its
+ * request.
  */
 final class WriteRounds {
-  private final DeltaPush push;
-  private final DurableLog log;
-  private final WriteConcern leastConcern;
-  private final WriteListener listener;
-  private final Ticker ticker;
-  private final WaitingRequests waiting;
-  private final LongAdder notReplicated;
+  private final ReplicatedWrites node;
+  private final WriteDeadlines deadlines;
+  private final long begun;
 
-  /** Empty where no promise can stand against a write: for decided records, and in the warm-up. */
-  private final Optional<ClaimedKeys> claimed;
-
-  /** Creates rounds that ignore claims. */
-  WriteRounds(
-      DeltaPush push,
-      DurableLog log,
-      WriteConcern leastConcern,
-      WriteListener listener,
-      Scheduler scheduler,
-      Ticker ticker) {
-    this.push = push;
-    this.log = log;
-    this.leastConcern = leastConcern;
-    this.listener = listener;
-    this.ticker = ticker;
-    this.waiting = new WaitingRequests(scheduler, ticker);
-    this.notReplicated = new LongAdder();
-    this.claimed = Optional.empty();
-  }
-
-  /**
-   * Creates rounds that respect the claims of {@code keys}, with the counters of {@code shared}.
-   */
-  WriteRounds(WriteRounds shared, ClaimedKeys keys) {
-    this.push = shared.push;
-    this.log = shared.log;
-    this.leastConcern = shared.leastConcern;
-    this.listener = shared.listener;
-    this.ticker = shared.ticker;
-    this.waiting = shared.waiting;
-    this.notReplicated = shared.notReplicated;
-    this.claimed = Optional.of(keys);
-  }
-
-  int waiting() {
-    return waiting.count();
-  }
-
-  long notReplicated() {
-    return notReplicated.sum();
+  WriteRounds(ReplicatedWrites node, WriteDeadlines deadlines) {
+    this.node = node;
+    this.deadlines = deadlines;
+    this.begun = node.ticker.nanos();
   }
 
   /** Fails the writes of a request whose caller may have given up, and stores none of them. */
@@ -90,30 +46,28 @@ final class WriteRounds {
   }
 
   /**
-   * Performs the writes of one request, and returns their results in the same order.
+   * Performs the writes, and returns their results in the same order.
    *
    * @param isDecided whether a majority has accepted the records, so that no promise stands against
    *     them
    */
-  List<Attempt<Optional<Replicated>>> run(
-      List<Write> writes, boolean isDecided, WriteDeadlines deadlines) {
-    long begun = ticker.nanos();
+  List<Attempt<Optional<Replicated>>> run(List<Write> writes, boolean isDecided) {
     List<Started> started = new ArrayList<>();
-    waiting.begin();
+    node.waiting.begin();
     try {
-      writes.forEach(write -> started.add(new Started(write, isDecided, begun, deadlines)));
-      replicate(started, deadlines);
-      restamp(stillInTime(started, deadlines), deadlines);
-      settle(stillInTime(started, deadlines));
+      writes.forEach(write -> started.add(new Started(write, isDecided)));
+      replicate(started);
+      restamp(stillInTime(started));
+      settle(stillInTime(started));
       return started.stream().map(Started::response).toList();
     } finally {
       started.forEach(Started::end);
-      waiting.end();
+      node.waiting.end();
     }
   }
 
   /** Returns the unfinished writes, or fails them if it is too late for another timestamp. */
-  private static List<Started> stillInTime(List<Started> writes, WriteDeadlines deadlines) {
+  private List<Started> stillInTime(List<Started> writes) {
     if (!deadlines.mayStamp()) {
       unfinished(writes).forEach(write -> write.finish(Attempt.failed(write.notHeld())));
     }
@@ -121,17 +75,17 @@ final class WriteRounds {
   }
 
   private static List<Started> unfinished(List<Started> writes) {
-    return writes.stream().filter(write -> write.progress instanceof Progress.Unfinished).toList();
+    return writes.stream().filter(write -> write.response == null).toList();
   }
 
   /** Stores and pushes writes. Those that meet a promise or an objection remain unfinished. */
-  private void replicate(List<Started> writes, WriteDeadlines deadlines) {
+  private void replicate(List<Started> writes) {
     Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
-    log.gather(() -> writes.forEach(write -> write.store(records)));
+    node.log.gather(() -> writes.forEach(write -> write.store(records)));
     // Asked for now: later it would be that of what others have written meanwhile, too.
-    JournalSync sync = new JournalSync(log.durable(), deadlines);
+    JournalSync sync = new JournalSync();
     if (!records.isEmpty()) {
-      push.stored(records);
+      node.push.stored(records);
     }
     for (Started write : writes) {
       try {
@@ -147,14 +101,14 @@ final class WriteRounds {
    * The first push has then served as the query of a two-round write (Attiya, Bar-Noy, Dolev), so
    * the second one meets no objection that counts.
    */
-  private void restamp(List<Started> writes, WriteDeadlines deadlines) {
+  private void restamp(List<Started> writes) {
     Map<Started, Started> repeated = new LinkedHashMap<>();
     try {
       for (Started write : writes) {
         write.restamped().ifPresent(again -> repeated.put(write, again));
       }
       if (!repeated.isEmpty()) {
-        replicate(List.copyOf(repeated.values()), deadlines);
+        replicate(List.copyOf(repeated.values()));
         repeated.forEach(Started::continueAs);
       }
     } finally {
@@ -172,7 +126,9 @@ final class WriteRounds {
     Attempt<List<Attempt<ClaimedKeys.Settled>>> results =
         Attempt.of(
             () ->
-                claimed.orElseThrow().settleAll(writes.stream().map(Started::unsettled).toList()));
+                node.claimed
+                    .orElseThrow()
+                    .settleAll(writes.stream().map(Started::unsettled).toList()));
     for (int i = 0; i < writes.size(); i++) {
       int index = i;
       Supplier<ClaimedKeys.Settled> result = () -> results.get().get(index).get();
@@ -183,14 +139,8 @@ final class WriteRounds {
 
   /** The journal sync that writes share. It is waited for once, also if that fails. */
   private final class JournalSync {
-    private final CompletableFuture<Void> durable;
-    private final WriteDeadlines deadlines;
+    private final CompletableFuture<Void> durable = node.log.durable();
     private Attempt<Void> outcome;
-
-    JournalSync(CompletableFuture<Void> durable, WriteDeadlines deadlines) {
-      this.deadlines = deadlines;
-      this.durable = durable;
-    }
 
     void await() {
       if (outcome == null) {
@@ -207,52 +157,43 @@ final class WriteRounds {
     private Void awaitOnce() {
       Optional<Duration> left = deadlines.leftInAll();
       if (left.isPresent()
-          && waiting.await(durable.handle((done, failure) -> true), left.get()).isEmpty()) {
+          && node.waiting.await(durable.handle((done, failure) -> true), left.get()).isEmpty()) {
         throw new KmsException(Kind.UNAVAILABLE, "this node's disk did not store it in time");
       }
-      log.await(durable);
+      node.log.await(durable);
       return null;
     }
-  }
-
-  /** How far a started write has come. */
-  private sealed interface Progress {
-    /** The write still needs its first push, a second push or a claim. */
-    record Unfinished() implements Progress {}
-
-    /** The write has its response: it is held, stored no record, or has failed. */
-    record Finished(Attempt<Optional<Replicated>> response) implements Progress {}
   }
 
   /** A write from before it is stored until it is answered. Used by one thread. */
   private final class Started {
     private final Write write;
-    private final long begun;
-    private final WriteDeadlines deadlines;
     private final WriteConcern concern;
     private final boolean heeds;
     private final PendingWrite pending;
     private Attempt<Optional<DataRecord>> stored;
     private boolean isClaimed;
     private boolean mayGetAnotherTime;
-    private Progress progress = new Progress.Unfinished();
 
-    Started(Write write, boolean isDecided, long begun, WriteDeadlines deadlines) {
+    /** Null while the write still needs its first push, a second push or a claim. */
+    private Attempt<Optional<Replicated>> response;
+
+    Started(Write write, boolean isDecided) {
       this.write = write;
-      this.deadlines = deadlines;
-      this.begun = begun;
       // Not every member keeps ledgers, so the configured concern does not apply to them.
       this.concern =
-          LedgerKeys.isNamespace(write.app()) ? write.asked() : leastConcern.atLeast(write.asked());
+          LedgerKeys.isNamespace(write.app())
+              ? write.asked()
+              : node.settings.concern().atLeast(write.asked());
       // A write that need not be held by a majority can't heed what one has promised.
       this.heeds =
           !isDecided
               && concern.compareTo(WriteConcern.MAJORITY) >= 0
-              && claimed.filter(ClaimedKeys::areHeeded).isPresent();
-      this.pending = push.expect(write.app(), write.key(), concern, heeds);
+              && node.claimed.filter(ClaimedKeys::areHeeded).isPresent();
+      this.pending = node.push.expect(write.app(), write.key(), concern, heeds);
       this.mayGetAnotherTime = heeds;
       if (heeds) {
-        claimed.orElseThrow().beginWrite(write.app(), write.key());
+        node.claimed.orElseThrow().beginWrite(write.app(), write.key());
       }
     }
 
@@ -260,13 +201,13 @@ final class WriteRounds {
     private void keepsItsTime(Optional<DataRecord> held) {
       if (mayGetAnotherTime) {
         mayGetAnotherTime = false;
-        claimed.orElseThrow().endWrite(write.app(), write.key(), held);
+        node.claimed.orElseThrow().endWrite(write.app(), write.key(), held);
       }
     }
 
     void end() {
       keepsItsTime(Optional.empty());
-      push.forget(pending);
+      node.push.forget(pending);
     }
 
     /** Stores the record, and adds it to {@code records} if there is one. */
@@ -278,7 +219,8 @@ final class WriteRounds {
                 if (record.isPresent()) {
                   records.put(pending, record.get());
                   deadlines.stored(write.app(), record.get());
-                  isClaimed = heeds && claimed.orElseThrow().isClaimed(write.app(), record.get());
+                  isClaimed =
+                      heeds && node.claimed.orElseThrow().isClaimed(write.app(), record.get());
                 }
                 return record;
               });
@@ -294,14 +236,14 @@ final class WriteRounds {
       WriteResult result =
           isClaimed
               ? new WriteResult.Claimed()
-              : waiting
+              : node.waiting
                   .await(pending.result(), deadlines::leftForMembers)
                   .orElseGet(WriteResult.Ended::new);
       Duration waited = elapsed();
       if (result instanceof WriteResult.Held held) {
         keepsItsTime(record);
         sync.await();
-        listener.replicated(waited);
+        node.listener.replicated(waited);
         finish(Attempt.of(() -> Optional.of(new Replicated(record.get(), held.holders()))));
       } else if (result instanceof WriteResult.Ended) {
         throw notHeld();
@@ -310,38 +252,35 @@ final class WriteRounds {
 
     KmsException notHeld() {
       count(elapsed());
-      String remedy = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
+      String remedy = node.claimed.map(ClaimedKeys::awaitedConsent).orElse("");
       return refused(
-          push.holders(pending) + "; the write may survive, and repeating it is safe" + remedy);
+          node.push.holders(pending)
+              + "; the write may survive, and repeating it is safe"
+              + remedy);
     }
 
     void finish(Attempt<Optional<Replicated>> response) {
-      progress = new Progress.Finished(response);
+      this.response = response;
     }
 
     Attempt<Optional<Replicated>> response() {
-      if (progress instanceof Progress.Finished finished) {
-        return finished.response();
-      }
-      throw new IllegalStateException("the write has not been finished");
+      return Objects.requireNonNull(response, "the write has not been finished");
     }
 
     /** Returns the second push of this write; empty if no later time may answer the objections. */
     Optional<Started> restamped() {
       DataRecord record = stored.get().orElseThrow();
-      Objections objections = push.objections(pending);
+      Objections objections = node.push.objections(pending);
       if (objections.isEmpty() || objections.timeMs() > write.latestMs()) {
         return Optional.empty();
       }
-      ClaimedKeys keys = claimed.orElseThrow();
+      ClaimedKeys keys = node.claimed.orElseThrow();
       Supplier<Optional<DataRecord>> store =
           () -> keys.restamp(write.app(), record, objections.timeMs(), objections.blind());
       Started again =
           new Started(
               new Write(write.app(), write.key(), concern, store, Long.MAX_VALUE, write.earlier()),
-              false,
-              begun,
-              deadlines);
+              false);
       again.pending.ignoreObjections();
       return Optional.of(again);
     }
@@ -351,7 +290,7 @@ final class WriteRounds {
       boolean keptItsTime = again.stored.result().map(Optional::isEmpty).orElse(false);
       if (!keptItsTime) {
         stored = again.stored;
-        progress = again.progress;
+        response = again.response;
       }
     }
 
@@ -378,13 +317,13 @@ final class WriteRounds {
     }
 
     private Duration elapsed() {
-      return Duration.ofNanos(ticker.nanos() - begun);
+      return Duration.ofNanos(node.ticker.nanos() - begun);
     }
   }
 
   private void count(Duration waited) {
-    notReplicated.increment();
-    listener.notReplicated(waited);
+    node.notReplicated.increment();
+    node.listener.notReplicated(waited);
   }
 
   private static KmsException refused(String why) {

@@ -100,13 +100,8 @@ final class KeyEvidence {
   }
 
   private Set<Wallet> members(Predicate<Report> condition) {
-    Set<Wallet> members = new HashSet<>();
-    reports.forEach(
-        (member, report) -> {
-          if (condition.test(report)) {
-            members.add(member);
-          }
-        });
+    Set<Wallet> members = new HashSet<>(reports.keySet());
+    members.removeIf(member -> !condition.test(reports.get(member)));
     return members;
   }
 }

@@ -208,39 +208,33 @@ final class MemberLink {
     Map<RecordKey, List<Offer>> offers = node.offers(secret, response.data(), member);
     Iterator<ReadResponse.Answer> answers = response.answers().iterator();
     Map<Poll, List<Runnable>> replies = new LinkedHashMap<>();
-    message
-        .questions()
-        .forEach(
-            (question, waiting) -> {
-              ReadResponse.Answer answer = answers.next();
-              List<Offer> records =
-                  question instanceof ReadRequest.OfKey asked
-                      ? offers.getOrDefault(asked.key(), List.of())
-                      : List.of();
-              for (Waiting one : waiting) {
-                replies
-                    .computeIfAbsent(one.poll(), none -> new ArrayList<>())
-                    .add(() -> one.reply().accept(answer, records));
-              }
-            });
+    for (ReadRequest.Question question : message.questions().keySet()) {
+      ReadResponse.Answer answer = answers.next();
+      List<Offer> records =
+          question instanceof ReadRequest.OfKey asked
+              ? offers.getOrDefault(asked.key(), List.of())
+              : List.of();
+      for (Waiting one : message.questions().get(question)) {
+        replies
+            .computeIfAbsent(one.poll(), none -> new ArrayList<>())
+            .add(() -> one.reply().accept(answer, records));
+      }
+    }
     replies.forEach((poll, all) -> poll.answered(response, all));
     return response.memory().isCaughtUp();
   }
 
   private void ended(Message message, long sentAt, Boolean counts, Throwable failure) {
-    List<Waiting> failed = new ArrayList<>();
+
     synchronized (this) {
       isBulkInFlight &= !message.isBulk();
       if (!message.isBulk()) {
         pace.ended(sentAt, outcome(counts, failure));
       }
-      if (failure != null) {
-        failed.addAll(message.all());
-      }
     }
     if (failure != null) {
       LOG.log(Level.DEBUG, "read at peer {0}: {1}", member, PushFailure.of(failure).detail());
-      fail(failed);
+      fail(message.all());
     }
     // Not on this stack: a member that fails at once would otherwise nest one call for each
     // message.

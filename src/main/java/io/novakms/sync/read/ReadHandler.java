@@ -17,12 +17,7 @@ import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Answers a {@link ReadRequest} from memory, without waiting for anything. Thread-safe. */
-final class ReadHandler implements SyncHandler {
-  private final ReadParts node;
-
-  ReadHandler(ReadParts node) {
-    this.node = node;
-  }
+record ReadHandler(ReadParts node) implements SyncHandler {
 
   @Override
   public ObjectNode answer(SyncRequest request) {

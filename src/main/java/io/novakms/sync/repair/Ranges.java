@@ -4,8 +4,8 @@ import io.novakms.message.Hashes;
 import io.novakms.message.RepairRequest;
 import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * How the buckets of a digest are grouped: {@link RepairRequest#RANGES} ranges of as many buckets
@@ -24,30 +24,25 @@ final class Ranges {
 
   /** The sum of each range. */
   static Hashes sums(DigestView digest) {
-    List<Long> sums = new ArrayList<>(RepairRequest.RANGES);
-    for (int range = 0; range < RepairRequest.RANGES; range++) {
-      sums.add(digest.sum(range * BUCKETS, (range + 1) * BUCKETS));
-    }
-    return new Hashes(sums);
+    return new Hashes(
+        IntStream.range(0, RepairRequest.RANGES)
+            .mapToObj(range -> digest.sum(range * BUCKETS, (range + 1) * BUCKETS))
+            .toList());
   }
 
   /** The sum of each bucket of {@code range}. */
   static Hashes sums(DigestView digest, int range) {
-    List<Long> sums = new ArrayList<>(BUCKETS);
-    for (int bucket = range * BUCKETS; bucket < (range + 1) * BUCKETS; bucket++) {
-      sums.add(digest.sum(bucket, bucket + 1));
-    }
-    return new Hashes(sums);
+    return new Hashes(
+        IntStream.range(range * BUCKETS, (range + 1) * BUCKETS)
+            .mapToObj(bucket -> digest.sum(bucket, bucket + 1))
+            .toList());
   }
 
   /** Where two lists of sums differ. */
   static List<Integer> differing(Hashes one, Hashes other) {
-    List<Integer> differing = new ArrayList<>();
-    for (int i = 0; i < one.all().size(); i++) {
-      if (!one.all().get(i).equals(other.all().get(i))) {
-        differing.add(i);
-      }
-    }
-    return differing;
+    return IntStream.range(0, one.all().size())
+        .filter(i -> !one.all().get(i).equals(other.all().get(i)))
+        .boxed()
+        .toList();
   }
 }

@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
  * afterwards. Safe for use by many threads.
  */
 public final class ReceivedRecords {
+  final RecordIntake intake;
+  final RefusedRecords refused;
   final TransferState transfers;
 
-  private final RecordIntake intake;
-  private final RefusedRecords refused;
   private final LongAdder repaired = new LongAdder();
 
   /** Merges through {@code intake}. */
@@ -40,16 +40,6 @@ public final class ReceivedRecords {
     return repaired.sum();
   }
 
-  /** Returns whether {@link #digest} is available. */
-  boolean hasDigest(VerifiedSecret secret) {
-    return intake.hasDigest(secret);
-  }
-
-  /** The digest of what is stored here under {@code secret}. */
-  StoreDigest digest(VerifiedSecret secret) {
-    return intake.digest(secret);
-  }
-
   /**
    * Returns once a restart of this node does not forget what the digest has now. A peer that is
    * told that this node holds a deletion may forget it, so that has to be true after a restart.
@@ -60,17 +50,12 @@ public final class ReceivedRecords {
     intake.awaitDurable();
   }
 
-  /** What is not accepted now. */
-  RefusedRecords refused() {
-    return refused;
-  }
-
   /** Merges {@code data}, of which {@code from} says what is {@code offered}. */
   MergeStats take(
       VerifiedSecret secret, RecordData data, List<OfferedRecord> offered, Wallet from) {
     MergeStats stats = intake.take(secret, data, from);
     repaired.add(stats.merged());
-    StoreDigest digest = digest(secret);
+    StoreDigest digest = intake.digest(secret);
     Map<Integer, Set<Long>> stored =
         offered.stream()
             .map(OfferedRecord::bucket)

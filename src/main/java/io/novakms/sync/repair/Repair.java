@@ -93,7 +93,7 @@ public final class Repair {
       PeerRepair state = peers.get(peer.wallet());
       // A probe that ends meanwhile may say so only now.
       boolean mayStart = state != null && running < PARALLEL && !stopped && canCompareWith(peer);
-      if (mayStart && state.isDue(now) && received.hasDigest(secret)) {
+      if (mayStart && state.isDue(now) && received.intake.hasDigest(secret)) {
         start(secret, peer, state, now);
         running++;
       }
@@ -156,7 +156,8 @@ public final class Repair {
    */
   public CompletableFuture<Boolean> copyTo(
       VerifiedSecret secret, Peer peer, BooleanSupplier hasTime) {
-    RepairSession session = new RepairSession(context, received, peer, secret);
+    RepairSession session =
+        new RepairSession(context, received, peer, secret, RepairSession.Scope.ALWAYS);
     return session
         .run()
         .thenCompose(
@@ -205,8 +206,8 @@ public final class Repair {
       }
     }
     peers.values().stream()
-        .filter(peer -> peer.session != null)
-        .forEach(peer -> peer.session.checkTime());
+        .filter(peer -> peer.session != null && peer.session.hangs())
+        .forEach(peer -> peer.session.cancel());
     // An incarnation that begins while the gate is open must not wait a whole interval to catch up.
     long incarnation = catchUp.incarnation();
     boolean startsOver =

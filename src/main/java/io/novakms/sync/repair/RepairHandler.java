@@ -33,13 +33,20 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>Where both hold the same, each has what the other held: that counts for this node's catching
  * up as it does for the sender's.
+ *
+ * @param received where records of peers go
+ * @param settings how large an answer may be
+ * @param feed what changed here
+ * @param equal is notified of each peer that turned out to hold the same
+ * @param catchUp whether this node has caught up
  */
-public final class RepairHandler implements SyncHandler {
-  private final ReceivedRecords received;
-  private final ChangeFeed feed;
-  private final KmsConfig.Sync settings;
-  private final Equal equal;
-  private final CatchUp catchUp;
+public record RepairHandler(
+    ReceivedRecords received,
+    ChangeFeed feed,
+    KmsConfig.Sync settings,
+    Equal equal,
+    CatchUp catchUp)
+    implements SyncHandler {
 
   /** Is notified of comparisons that found nothing. */
   @FunctionalInterface
@@ -51,28 +58,6 @@ public final class RepairHandler implements SyncHandler {
      * @param isCaughtUp whether the peer has caught up
      */
     void found(Wallet peer, long head, boolean isCaughtUp);
-  }
-
-  /**
-   * A handler.
-   *
-   * @param received where records of peers go
-   * @param settings how large an answer may be
-   * @param feed what changed here
-   * @param equal is notified of each peer that turned out to hold the same
-   * @param catchUp whether this node has caught up
-   */
-  public RepairHandler(
-      ReceivedRecords received,
-      ChangeFeed feed,
-      KmsConfig.Sync settings,
-      Equal equal,
-      CatchUp catchUp) {
-    this.catchUp = catchUp;
-    this.received = received;
-    this.feed = feed;
-    this.settings = settings;
-    this.equal = equal;
   }
 
   @Override
@@ -91,7 +76,7 @@ public final class RepairHandler implements SyncHandler {
 
   private RepairResponse answerNow(SyncRequest request) {
     RepairRequest asked = RepairRequest.of(request.inner(), request.caller());
-    StoreDigest digest = received.digest(request.secret());
+    StoreDigest digest = received.intake.digest(request.secret());
     if (asked.digest().isPresent()) {
       RepairRequest.Digest theirs = asked.digest().get();
       theirs.view().ifPresent(catchUp::learn);
@@ -157,8 +142,8 @@ public final class RepairHandler implements SyncHandler {
         }
       }
       if (hasRoom) {
-        for (long hash : received.refused().waiting(buckets.get(whole))) {
-          if (lacked.remove(hash) && received.refused().isRejected(hash)) {
+        for (long hash : received.refused.waiting(buckets.get(whole))) {
+          if (lacked.remove(hash) && received.refused.isRejected(hash)) {
             refused++;
           }
         }

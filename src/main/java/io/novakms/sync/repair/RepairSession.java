@@ -110,10 +110,6 @@ final class RepairSession {
 
   private record Step(RepairRequest request, Consumer<RepairResponse> answered) {}
 
-  RepairSession(SyncContext context, ReceivedRecords received, Peer peer, VerifiedSecret secret) {
-    this(context, received, peer, secret, Scope.ALWAYS);
-  }
-
   RepairSession(
       SyncContext context,
       ReceivedRecords received,
@@ -126,7 +122,7 @@ final class RepairSession {
     this.received = received;
     this.peer = peer;
     this.secret = secret;
-    this.digest = received.digest(secret);
+    this.digest = received.intake.digest(secret);
     this.incarnation = context.catchUp().incarnation();
     this.memory = MemoryState.unknown(peer.wallet());
   }
@@ -164,13 +160,6 @@ final class RepairSession {
     CompletableFuture<?> now = call;
     if (now != null) {
       now.cancel(true);
-    }
-  }
-
-  /** Cancels it as failed, where the request under way did not end by itself. */
-  void checkTime() {
-    if (hangs()) {
-      cancel();
     }
   }
 
@@ -324,9 +313,9 @@ final class RepairSession {
 
   private Set<Long> held(int bucket) {
     // Before those are named as held: one whose time comes in between is sent then.
-    mayLack |= received.refused().mayLack(bucket);
+    mayLack |= received.refused.mayLack(bucket);
     Set<Long> own = ReceivedRecords.hashes(digest, bucket);
-    own.addAll(received.refused().waiting(bucket));
+    own.addAll(received.refused.waiting(bucket));
     return own;
   }
 

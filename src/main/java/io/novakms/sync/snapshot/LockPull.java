@@ -247,7 +247,7 @@ public final class LockPull {
       Optional<String> after =
           Optional.ofNullable(round.cursors.get(peer.wallet())).map(Cursor::after);
       context
-          .tryAsk(peer, LockPage.request(after), secret, context.requestTime())
+          .ask(peer, LockPage.request(after), secret)
           .whenComplete((page, _) -> replies.add(new Reply(peer, Optional.ofNullable(page))));
     }
 

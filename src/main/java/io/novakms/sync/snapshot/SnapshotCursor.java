@@ -27,19 +27,13 @@ record SnapshotCursor(UUID epoch, long position) {
     if (text.isEmpty()) {
       return ChangeFeed.START;
     }
-    SnapshotCursor cursor = parse(text.get());
-    return cursor.epoch().equals(feed.epoch()) ? cursor.position() : ChangeFeed.START;
-  }
-
-  private static SnapshotCursor parse(String text) {
-    int separator = text.indexOf(SEPARATOR);
-    if (separator < 0 || text.length() > MAX_CHARS) {
+    String[] parts = text.get().split(SEPARATOR, 2);
+    if (parts.length < 2 || text.get().length() > MAX_CHARS) {
       throw notOurs();
     }
     try {
-      return new SnapshotCursor(
-          UUID.fromString(text.substring(0, separator)),
-          Long.parseLong(text.substring(separator + SEPARATOR.length())));
+      long position = Long.parseLong(parts[1]);
+      return UUID.fromString(parts[0]).equals(feed.epoch()) ? position : ChangeFeed.START;
     } catch (IllegalArgumentException e) {
       throw notOurs();
     }

@@ -33,28 +33,15 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>Where the request reports the sender's incarnation, that is recorded first, and the page says
  * which memory it is from. The memory that the last page names gave everything: a page that is
  * asked for with the cursor of another epoch begins anew.
+ *
+ * @param feed the changes of the store
+ * @param settings how large a page may be
+ * @param isComplete whether this node has all data itself under that secret
+ * @param catchUp whether it has caught up
  */
-public final class SnapshotPageHandler implements SyncHandler {
-  private final ChangeFeed feed;
-  private final KmsConfig.Sync settings;
-  private final Predicate<SecretHash> isComplete;
-  private final CatchUp catchUp;
-
-  /**
-   * A handler.
-   *
-   * @param feed the changes of the store
-   * @param settings how large a page may be
-   * @param isComplete whether this node has all data itself under that secret
-   * @param catchUp whether it has caught up
-   */
-  public SnapshotPageHandler(
-      ChangeFeed feed, KmsConfig.Sync settings, Predicate<SecretHash> isComplete, CatchUp catchUp) {
-    this.catchUp = catchUp;
-    this.isComplete = isComplete;
-    this.feed = feed;
-    this.settings = settings;
-  }
+public record SnapshotPageHandler(
+    ChangeFeed feed, KmsConfig.Sync settings, Predicate<SecretHash> isComplete, CatchUp catchUp)
+    implements SyncHandler {
 
   @Override
   public ObjectNode answer(SyncRequest request) {

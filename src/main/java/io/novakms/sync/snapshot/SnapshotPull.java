@@ -4,7 +4,6 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
 import io.novakms.model.Permits;
-import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -519,20 +518,12 @@ public final class SnapshotPull {
   /** Whether {@code peer} has now given its whole snapshot. */
   private boolean gives(VerifiedSecret secret, Peer peer, Optional<PeerStatus> status, long end)
       throws InterruptedException {
-    boolean serves = status.filter(PeerStatus::servesPeers).isPresent();
-    if (serves) {
-      sources.oneServes();
-    }
-    status
-        .flatMap(answer -> answer.details().reason())
-        .filter(Reason.AWAITING_SNAPSHOT.code()::equals)
-        .ifPresent(reason -> sources.waits(peer));
-    status.filter(PeerStatus::awaitsLostData).ifPresent(lost -> sources.lostData(peer));
     if (status.isEmpty()) {
       failedSilently(peer, "no status");
       return false;
     }
-    if (!serves && mayOpenFirst()) {
+    sources.reported(peer, status.get());
+    if (!status.get().servesPeers() && mayOpenFirst()) {
       sources.failed(peer, "it does not serve");
       return false;
     }

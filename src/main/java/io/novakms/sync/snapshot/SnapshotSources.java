@@ -6,6 +6,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
+import io.novakms.peer.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -90,25 +91,19 @@ final class SnapshotSources {
     transfers.values().forEach(SnapshotTransfer::cancel);
   }
 
-  /** That some peer claims to serve other nodes. */
-  void oneServes() {
-    someServe = true;
-  }
-
-  /** That {@code peer} says that it waits for a snapshot itself. */
-  void waits(Peer peer) {
-    waiting.add(peer.wallet());
+  /** Notes whether {@code peer} claims to serve, or waits for a snapshot or for lost data. */
+  void reported(Peer peer, PeerStatus status) {
+    someServe |= status.servesPeers();
+    someLostData |= status.awaitsLostData();
+    if (status.awaitsLostData()
+        || status.details().reason().equals(Optional.of(Reason.AWAITING_SNAPSHOT.code()))) {
+      waiting.add(peer.wallet());
+    }
   }
 
   /** Returns whether {@code member} has said in this round that it waits for a snapshot. */
   boolean isWaiting(Wallet member) {
     return waiting.contains(member);
-  }
-
-  /** Records that {@code peer} waits for a snapshot because its data was lost. */
-  void lostData(Peer peer) {
-    waits(peer);
-    someLostData = true;
   }
 
   /** Returns whether a peer has said in this round that its data was lost. */

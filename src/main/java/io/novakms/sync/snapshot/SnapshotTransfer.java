@@ -179,7 +179,7 @@ final class SnapshotTransfer {
     if (call == null) {
       ObjectNode request = request();
       askedAt = context.ticker().nanos();
-      call = context.tryAsk(peer, request, secret, context.requestTime());
+      call = context.ask(peer, request, secret);
     }
     try {
       JsonNode response = context.scheduler().await(call, left);

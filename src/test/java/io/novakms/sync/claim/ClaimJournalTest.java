@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.journal.ClaimDisk;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.message.Ballot;
+import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.message.RecordStamp;
@@ -29,7 +30,6 @@ import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.Replica;
-import io.novakms.sync.claim.ClaimMemory.Taken;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.MemoryTrust;
@@ -182,7 +182,7 @@ class ClaimJournalTest {
     assertThat(hasAllClaims()).isFalse();
     assertThat(memory.of(KEY).accepted()).isEqualTo(proposal);
     assertThat(memory.of(KEY).isVote()).isFalse();
-    assertThat(memory.accept(KEY, proposal)).isEqualTo(Taken.LATER);
+    assertThat(memory.accept(KEY, proposal)).isEqualTo(Verdict.LATER);
   }
 
   @Test
@@ -339,7 +339,7 @@ class ClaimJournalTest {
     assertThat(memory.isEmpty()).isTrue();
   }
 
-  private Taken vote() {
+  private Verdict vote() {
     memory.promise(KEY, ballot, PRECEDING);
     return memory.accept(KEY, proposal);
   }
@@ -383,9 +383,7 @@ class ClaimJournalTest {
     RecordIntake intake =
         new RecordIntake(store, Replica.VALUES, Replica.LIMITS, time, Replica.ALL_APPS, () -> {});
     member = new ClaimMember(store, intake, records, incarnations, memory, recovery, time, ahead);
-    journal =
-        new ClaimJournal(
-            records, Runnable::run, member, memory, recovery, incarnations, has -> has || mayWrite);
+    journal = new ClaimJournal(Runnable::run, member, has -> has || mayWrite);
   }
 
   private KnownIncarnations newIncarnations() {

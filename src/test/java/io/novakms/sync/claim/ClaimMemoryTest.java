@@ -3,13 +3,13 @@ package io.novakms.sync.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.message.Ballot;
+import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
-import io.novakms.sync.claim.ClaimMemory.Taken;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
@@ -25,11 +25,11 @@ class ClaimMemoryTest {
 
   @Test
   void promisesOnlyWhatIsLater() {
-    assertThat(promise(KEY, 5, 1)).isEqualTo(Taken.YES);
-    assertThat(promise(KEY, 5, 2)).isEqualTo(Taken.LATER);
-    assertThat(promise(KEY, 4, 3)).isEqualTo(Taken.LATER);
-    assertThat(promise(KEY, 5, 1)).isEqualTo(Taken.YES);
-    assertThat(promise(KEY, 6, 4)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 5, 1)).isEqualTo(Verdict.DONE);
+    assertThat(promise(KEY, 5, 2)).isEqualTo(Verdict.LATER);
+    assertThat(promise(KEY, 4, 3)).isEqualTo(Verdict.LATER);
+    assertThat(promise(KEY, 5, 1)).isEqualTo(Verdict.DONE);
+    assertThat(promise(KEY, 6, 4)).isEqualTo(Verdict.DONE);
   }
 
   @Test
@@ -37,8 +37,8 @@ class ClaimMemoryTest {
     promise(KEY, 5, 1);
     promise(KEY, 6, 2);
 
-    assertThat(memory.accept(KEY, proposal(5, 1))).isEqualTo(Taken.LATER);
-    assertThat(memory.accept(KEY, proposal(6, 2))).isEqualTo(Taken.YES);
+    assertThat(memory.accept(KEY, proposal(5, 1))).isEqualTo(Verdict.LATER);
+    assertThat(memory.accept(KEY, proposal(6, 2))).isEqualTo(Verdict.DONE);
     assertThat(memory.of(KEY).accepted().ballot()).isEqualTo(new Ballot(6, 2));
   }
 
@@ -46,9 +46,9 @@ class ClaimMemoryTest {
   void promiseThatWasTakenOverBindsAndLetsNothingBeAccepted() {
     memory.merge(KEY, 7, Proposal.NONE);
 
-    assertThat(promise(KEY, 7, 9)).isEqualTo(Taken.LATER);
-    assertThat(memory.accept(KEY, proposal(7, 9))).isEqualTo(Taken.LATER);
-    assertThat(promise(KEY, 8, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 7, 9)).isEqualTo(Verdict.LATER);
+    assertThat(memory.accept(KEY, proposal(7, 9))).isEqualTo(Verdict.LATER);
+    assertThat(promise(KEY, 8, 1)).isEqualTo(Verdict.DONE);
   }
 
   @Test
@@ -71,7 +71,7 @@ class ClaimMemoryTest {
     memory.clear();
 
     assertThat(memory.bytes()).isZero();
-    assertThat(promise(KEY, 4, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 4, 1)).isEqualTo(Verdict.DONE);
   }
 
   @Test
@@ -80,43 +80,44 @@ class ClaimMemoryTest {
     time.advance(RecentWrites.KEPT.minusSeconds(1));
     memory.sweep(recordKey -> Optional.empty(), STALE.toNanos());
 
-    assertThat(promise(KEY, 4, 1)).isEqualTo(Taken.LATER);
+    assertThat(promise(KEY, 4, 1)).isEqualTo(Verdict.LATER);
   }
 
   @Test
   void appThatClaimsWithoutEndLeavesRoomForAllOthers() {
     AppId flood = AppId.of(3);
     int taken = 0;
-    while (promise(new RecordKey(flood, "key-" + taken), 5, 1) == Taken.YES) {
+    while (promise(new RecordKey(flood, "key-" + taken), 5, 1) == Verdict.DONE) {
       taken++;
     }
 
     assertThat(taken).isEqualTo(ClaimMemory.MOST_KEYS / 2);
     for (int app = 4; app < 40; app++) {
       for (int key = 0; key < 100; key++) {
-        assertThat(promise(new RecordKey(AppId.of(app), "key-" + key), 5, 1)).isEqualTo(Taken.YES);
+        assertThat(promise(new RecordKey(AppId.of(app), "key-" + key), 5, 1))
+            .isEqualTo(Verdict.DONE);
       }
     }
     // What it has goes on to work.
-    assertThat(promise(new RecordKey(flood, "key-0"), 6, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(new RecordKey(flood, "key-0"), 6, 1)).isEqualTo(Verdict.DONE);
   }
 
   @Test
   void largeProposalsTakeNoMoreThanHalfOfTheBytes() {
     byte[] value = new byte[1 << 20];
-    Taken last = Taken.YES;
-    for (int i = 0; last == Taken.YES; i++) {
+    Verdict last = Verdict.DONE;
+    for (int i = 0; last == Verdict.DONE; i++) {
       RecordKey recordKey = new RecordKey(AppId.of(3), "key-" + i);
       DataRecord record = new DataRecord(recordKey.key(), value, VectorClock.EMPTY, 5, 0);
       last = promise(recordKey, 5, 1);
-      if (last == Taken.YES) {
+      if (last == Verdict.DONE) {
         last =
             memory.accept(
                 recordKey, new Proposal(new Ballot(5, 1), Optional.of(record), RecentWrites.NONE));
       }
     }
 
-    assertThat(last).isEqualTo(Taken.FULL);
+    assertThat(last).isEqualTo(Verdict.FULL);
     assertThat(memory.bytes()).isBetween(ClaimMemory.MOST_BYTES / 4, ClaimMemory.MOST_BYTES / 2);
   }
 
@@ -138,9 +139,9 @@ class ClaimMemoryTest {
   void appBeyondItsShareCanStillUseItsKeysAndItsLedgers() {
     List<RecordKey> keys = exceedShare();
 
-    assertThat(promise(ClaimCluster.KEY, 6, 1)).isEqualTo(Taken.FULL);
-    assertThat(promise(keys.get(0), 6, 1)).isEqualTo(Taken.YES);
-    assertThat(promise(ClaimCluster.LEDGER, 6, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(ClaimCluster.KEY, 6, 1)).isEqualTo(Verdict.FULL);
+    assertThat(promise(keys.get(0), 6, 1)).isEqualTo(Verdict.DONE);
+    assertThat(promise(ClaimCluster.LEDGER, 6, 1)).isEqualTo(Verdict.DONE);
   }
 
   @Test
@@ -150,7 +151,7 @@ class ClaimMemoryTest {
     exceedShare();
     memory.clear();
 
-    assertThat(promise(ClaimCluster.KEY, 6, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(ClaimCluster.KEY, 6, 1)).isEqualTo(Verdict.DONE);
   }
 
   @Test
@@ -159,7 +160,7 @@ class ClaimMemoryTest {
       promise(KEY, timeMs, 1);
     }
 
-    assertThat(promise(new RecordKey(KEY.app(), "other"), 5, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(new RecordKey(KEY.app(), "other"), 5, 1)).isEqualTo(Verdict.DONE);
   }
 
   /** Takes over 40 MiB of one app's proposals from another member, and returns their keys. */
@@ -171,8 +172,8 @@ class ClaimMemoryTest {
     return keys;
   }
 
-  private Taken promise(RecordKey recordKey, long timeMs, long number) {
-    return memory.promise(recordKey, new Ballot(timeMs, number), RecordStamp.NONE).taken();
+  private Verdict promise(RecordKey recordKey, long timeMs, long number) {
+    return memory.promise(recordKey, new Ballot(timeMs, number), RecordStamp.NONE).verdict();
   }
 
   private static Proposal proposal(long timeMs, long number) {

@@ -116,7 +116,7 @@ public final class ClaimNode {
   Optional<Kind> diskFailure = Optional.empty();
   Runnable onTickerRead = () -> {};
   Claims claims;
-  public ClaimedWrites writes;
+  public ConditionalWrites writes;
   FreshReads fresh;
 
   private final ClaimCluster cluster;
@@ -357,7 +357,7 @@ public final class ClaimNode {
   }
 
   private void startWrites() {
-    writes = new ClaimedWrites(claims, plain, keepsJournal, config.writes());
+    writes = new ConditionalWrites(claims, plain, keepsJournal, config.writes());
     registers = new LedgerRegisters(claims, plain, keepsJournal, TIMEOUT);
     plain = plain.respecting(writes);
     readParts =

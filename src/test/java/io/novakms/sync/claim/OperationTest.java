@@ -164,24 +164,14 @@ class OperationTest {
     }
 
     @Override
-    public VectorClock clock(VectorClock seen, long timeMs) {
-      return seen;
-    }
-
-    @Override
     public long nowMs() {
       return NOW_MS;
     }
 
     @Override
-    public void ask(
-        Operation operation,
-        Round round,
-        Set<Wallet> members,
-        Optional<Ballot> ballot,
-        Optional<Proposal> proposal) {
+    public void ask(Operation operation, Round round, Set<Wallet> members) {
       asked = round;
-      proposed = proposal;
+      proposed = round.proposal;
     }
 
     @Override

@@ -471,19 +471,8 @@ public final class RegisterExploration {
               this,
               this::nanos,
               records);
-      network =
-          new ClaimNetwork(
-              context,
-              part,
-              memory,
-              incarnations,
-              () -> peers,
-              Duration.ofMillis(patience),
-              clock,
-              chance);
-      journal =
-          new ClaimJournal(
-              records, this, part, memory, recovery, incarnations, has -> has || mayWrite);
+      network = new ClaimNetwork(context, part, () -> peers, Duration.ofMillis(patience), chance);
+      journal = new ClaimJournal(this, part, has -> has || mayWrite);
       journal.tryToKeep(SECRET);
     }
 

@@ -22,6 +22,7 @@ import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -271,7 +272,7 @@ class PendingWritesTest {
     DataRecord newer = new DataRecord("k", new byte[] {2}, clock, 9, 0);
     Majority ofThree = new Majority(3);
 
-    write.acknowledged(newer, 1, b.catchUp.own(), promisedMs);
+    write.acknowledged(newer, 1, b.catchUp.own(), promisedMs, Optional.empty());
     write.settle(Incarnations.NONE, ofThree, ofThree, member -> 1);
     write.endClaimed();
 

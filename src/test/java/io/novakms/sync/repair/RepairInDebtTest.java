@@ -68,7 +68,8 @@ class RepairInDebtTest {
               sender.context(TestParts.scheduler(Runnable::run)),
               sender.graph.replication().repaired,
               peer,
-              Replica.SECRET);
+              Replica.SECRET,
+              RepairSession.Scope.ALWAYS);
       assertThat(session.run()).isCompletedWithValueMatching(RepairSession.Result::isEqual);
     }
   }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.Reason;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
+import io.novakms.peer.PeerStatus;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.snapshot.SnapshotTransfer.End;
 import io.novakms.sync.snapshot.SnapshotTransfer.Outcome;
+import io.novakms.testing.ReportedStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +35,9 @@ class SnapshotSourcesTest {
     assertThat(sources.endOfAttempt(peers).detail()).contains("1 of 2 peers tried", "down");
     assertThat(untried()).containsExactly(other);
     sources.failed(other, "closed");
-    sources.waits(one);
-    sources.waits(other);
+    PeerStatus waits = ReportedStatus.serving(false).reason(Reason.AWAITING_SNAPSHOT).status();
+    sources.reported(one, waits);
+    sources.reported(other, waits);
     assertThat(sources.noneServes(peers)).isTrue();
     assertThat(sources.allWait(peers)).isTrue();
 
@@ -50,7 +53,7 @@ class SnapshotSourcesTest {
   void oneThatServesMayHaveIt() {
     sources.failed(one, "refused");
     sources.failed(other, "refused");
-    sources.oneServes();
+    sources.reported(one, ReportedStatus.serving(true).status());
     assertThat(sources.noneServes(peers)).isFalse();
 
     sources.endOfAttempt(peers);

@@ -1,4 +1,4 @@
-package io.novakms.sync.process;
+package io.novakms.sync;
 
 import io.novakms.model.Scheduler;
 import java.time.Duration;
