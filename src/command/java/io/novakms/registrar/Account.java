@@ -73,7 +73,7 @@ public final class Account {
           return Quantity.parse(log.path("topics").path(index));
         }
       }
-      throw new ChainException(contract + " wrote no log: is it that contract?", null);
+      throw new ChainException(contract + " wrote no log: is it that contract?");
     }
   }
 
@@ -129,16 +129,14 @@ public final class Account {
             .put("data", data);
     Fees fees = fees();
     BigInteger spare = balance().subtract(wei);
-    String hash =
-        submit(
-            fees.orFree(gas, spare),
-            offer -> {
-              if (offer.cost(gas).compareTo(spare) > 0) {
-                throw unpayable();
-              }
-              return signed(fields, offer);
-            },
-            beforeSending);
+    Function<Fees, byte[]> sign =
+        offer -> {
+          if (offer.cost(gas).compareTo(spare) > 0) {
+            throw unpayable();
+          }
+          return signed(fields, offer);
+        };
+    String hash = submit(fees.orFree(gas, spare), sign, beforeSending);
     Receipt receipt = await(hash, patience);
     minNonce = nonce.add(BigInteger.ONE);
     if (!hasSucceeded(receipt)) {
@@ -153,7 +151,8 @@ public final class Account {
    * @return empty if the chain does not know the transaction, or it failed
    */
   public Optional<Receipt> earlier(String hash, Duration patience) {
-    return isKnown(hash)
+    JsonNode known = rpc.result(chain.read(RpcCall.of("eth_getTransactionByHash", hash)));
+    return known.isObject()
         ? Optional.of(await(hash, patience)).filter(Account::hasSucceeded)
         : Optional.empty();
   }
@@ -179,12 +178,9 @@ public final class Account {
   }
 
   private byte[] signed(ObjectNode fields, Fees fees) {
-    EthereumTransaction transaction =
-        EthereumTransaction.parse(
-            fields
-                .deepCopy()
-                .put("max_fee_per_gas", fees.max().toString())
-                .put("max_priority_fee_per_gas", fees.priority().toString()));
+    fields.put("max_fee_per_gas", fees.max().toString());
+    fields.put("max_priority_fee_per_gas", fees.priority().toString());
+    EthereumTransaction transaction = EthereumTransaction.parse(fields);
     return transaction.signed(key.sign(transaction.signingHash()).bytes());
   }
 
@@ -203,25 +199,16 @@ public final class Account {
     if (outcome == SubmitOutcome.NONCE_USED || SubmitOutcome.isReplacement(failure)) {
       return refused("another transaction of this account is pending: try again after it is mined");
     }
+    String offer = gwei(fees.max()) + " gwei per gas, including a tip of " + gwei(fees.priority());
+    String limits = gwei(Fees.CAP.max()) + " and " + gwei(Fees.CAP.priority());
     return refused(
-        rpc.name()
-            + " refused the transaction because its fees are too low. It offered "
-            + gwei(fees.max())
-            + " gwei per gas, including a tip of "
-            + gwei(fees.priority())
-            + " gwei, and the limits are "
-            + gwei(Fees.CAP.max())
-            + " and "
-            + gwei(Fees.CAP.priority())
-            + ". Try again later, or with another provider");
+        ("%s refused the transaction because its fees are too low. It offered %s gwei, and the"
+                + " limits are %s. Try again later, or with another provider")
+            .formatted(rpc.name(), offer, limits));
   }
 
   private static String gwei(BigInteger wei) {
     return new BigDecimal(wei, 9).stripTrailingZeros().toPlainString();
-  }
-
-  private boolean isKnown(String hash) {
-    return rpc.result(chain.read(RpcCall.of("eth_getTransactionByHash", hash))).isObject();
   }
 
   private static boolean hasSucceeded(Receipt receipt) {
@@ -233,7 +220,7 @@ public final class Account {
     BigInteger nonce =
         chain.awaiting(() -> chain.quantity(count), it -> it.compareTo(minNonce) < 0);
     if (nonce.compareTo(minNonce) < 0) {
-      throw new ChainException(rpc.name() + " still does not show the previous transaction", null);
+      throw new ChainException(rpc.name() + " still does not show the previous transaction");
     }
     if (isExclusive && !nonce.equals(minNonce)) {
       throw refused("another transaction of this account was mined after the plan was made");
@@ -264,20 +251,10 @@ public final class Account {
   }
 
   private Fees fees() {
-    Optional<BigInteger> tip =
-        chain.read(RpcCall.of("eth_maxPriorityFeePerGas")) instanceof RpcResponse.Result suggested
-            ? Quantity.find(suggested.value())
-            : Optional.empty();
-    if (chain.read(Fees.HISTORY) instanceof RpcResponse.Result history) {
-      try {
-        return Fees.market(history.value()).withTip(tip.orElse(BigInteger.ZERO));
-      } catch (UnreadableException e) {
-        // The newest block may have it.
-      }
-    }
+    RpcResponse tip = chain.read(RpcCall.of("eth_maxPriorityFeePerGas"));
+    RpcCall newest = RpcCall.of("eth_getBlockByNumber", LATEST, false);
     try {
-      JsonNode block = rpc.result(chain.read(RpcCall.of("eth_getBlockByNumber", LATEST, false)));
-      return Fees.market(block, tip);
+      return Fees.market(chain.read(Fees.HISTORY), tip, () -> rpc.result(chain.read(newest)));
     } catch (UnreadableException e) {
       throw new ChainException(rpc.name() + " shows no fees: " + e.getMessage(), e);
     }
@@ -294,20 +271,15 @@ public final class Account {
       chain.pause();
     }
     throw refused(
-        "transaction "
-            + hash
-            + " was sent, and is not mined after "
-            + patience.toSeconds()
-            + " s: look for it before you try again");
+        "transaction %s was sent, and is not mined after %s s: look for it before you try again"
+            .formatted(hash, patience.toSeconds()));
   }
 
   private Optional<JsonNode> receipt(String hash) {
     try {
-      return chain.call(RpcCall.of("eth_getTransactionReceipt", hash))
-                  instanceof RpcResponse.Result r
-              && isInABlock(r.value())
-          ? Optional.of(r.value())
-          : Optional.empty();
+      JsonNode receipt = chain.call(RpcCall.of("eth_getTransactionReceipt", hash)).value();
+      // Some providers return a receipt with a null block before the transaction is in one.
+      return Quantity.find(receipt.path("blockNumber")).map(_ -> receipt);
     } catch (ProviderLimitException e) {
       throw new ChainException(
           e.getMessage() + "; transaction " + hash + " was sent: look for it before you try again",
@@ -318,14 +290,9 @@ public final class Account {
     }
   }
 
-  /** Some providers return a receipt with a null block before the transaction is in one. */
-  private static boolean isInABlock(JsonNode receipt) {
-    return Quantity.find(receipt.path("blockNumber")).isPresent();
-  }
-
   private KmsException unpayable() {
-    String ether = new BigDecimal(balance(), 18).stripTrailingZeros().toPlainString();
-    return refused(wallet() + " can't pay for it: it has " + ether + " ether. Nothing was sent");
+    return refused(
+        wallet() + " can't pay for it: it has " + Ether.of(balance()) + ". Nothing was sent");
   }
 
   private static KmsException refused(String why) {

@@ -74,16 +74,14 @@ final class Delivery {
     }
     if (outcome == SubmitOutcome.UNKNOWN) {
       throw new ChainException(
-          chain.provider().name() + " did not say whether it accepted the transaction", null);
+          chain.provider().name() + " did not say whether it accepted the transaction");
     }
     return Optional.of((Failure) answer);
   }
 
   private boolean isKnown() {
     try {
-      return chain.read(RpcCall.of("eth_getTransactionByHash", hash))
-              instanceof RpcResponse.Result known
-          && known.value().isObject();
+      return chain.read(RpcCall.of("eth_getTransactionByHash", hash)).value().isObject();
     } catch (ChainException e) {
       mayHaveArrived = true;
       throw e;

@@ -37,7 +37,6 @@ public final class Ether {
 
   /** {@code wei} in ether, exactly. */
   static String of(BigInteger wei) {
-    BigDecimal ether = new BigDecimal(wei, DECIMALS).stripTrailingZeros();
-    return (ether.signum() == 0 ? "0" : ether.toPlainString()) + " ether";
+    return new BigDecimal(wei, DECIMALS).stripTrailingZeros().toPlainString() + " ether";
   }
 }

@@ -42,8 +42,6 @@ import java.util.function.IntSupplier;
  * <p>Everything is bounded. Safe for use by many threads.
  */
 public final class AppAuthorizer {
-  private static final int MAX_KEPT = 10_000;
-
   /**
    * Calls that wait for a reading, their own or a shared one. Each blocks one of the server's
    * threads; the remaining threads have to be enough for calls that need no reading.
@@ -184,7 +182,7 @@ public final class AppAuthorizer {
 
   private static <V> Cache<Wallet, V> cache(Duration ttl, Ticker ticker) {
     return Caffeine.newBuilder()
-        .maximumSize(MAX_KEPT)
+        .maximumSize(Permissions.MAX_KEPT)
         .expireAfterWrite(ttl)
         .ticker(ticker::nanos)
         .executor(Runnable::run)

@@ -40,17 +40,6 @@ public record AppCaller(
     }
   }
 
-  /** Creates an instance. */
-  public AppCaller(
-      AppId appId,
-      BigInteger instanceId,
-      TeePublicKey key,
-      Wallet wallet,
-      Optional<AppVersion> version,
-      Optional<Enrollment> enrollment) {
-    this(appId, instanceId, key, wallet, version, enrollment, Optional.empty());
-  }
-
   /** Returns the holder of a grant that this instance has issued. It inherits no version. */
   public AppCaller holding(Grant issued) {
     Grant.Holder holder = issued.holder();
@@ -66,6 +55,6 @@ public record AppCaller(
 
   /** Creates a caller of unknown version, which can use no key whose policy restricts callers. */
   public AppCaller(AppId appId, BigInteger instanceId, TeePublicKey key, Wallet wallet) {
-    this(appId, instanceId, key, wallet, Optional.empty(), Optional.empty());
+    this(appId, instanceId, key, wallet, Optional.empty(), Optional.empty(), Optional.empty());
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.registry;
 
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AbiReader;
-import java.nio.charset.StandardCharsets;
 
 /**
  * The fields of the struct {@code App} by which a person recognizes an app.
@@ -16,15 +15,9 @@ public record AppListing(Wallet owner, Wallet dappContract, String metadata) {
   private static final int DAPP_CONTRACT = 3;
   private static final int METADATA_URI = 4;
 
-  static Wallet ownerOf(String hex) {
-    return AbiReader.of(hex).at(0).wallet(OWNER);
-  }
-
   public static AppListing translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     return new AppListing(
-        ownerOf(hex),
-        struct.wallet(DAPP_CONTRACT),
-        new String(struct.bytes(METADATA_URI, Integer.MAX_VALUE), StandardCharsets.UTF_8));
+        struct.wallet(OWNER), struct.wallet(DAPP_CONTRACT), struct.text(METADATA_URI));
   }
 }

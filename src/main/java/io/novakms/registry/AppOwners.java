@@ -72,12 +72,10 @@ public final class AppOwners {
       reading = read(app);
       cache.put(app, reading);
     }
-    return reading
-        .app()
-        .orElseThrow(
-            () ->
-                new KmsException(
-                    Kind.FORBIDDEN, "the registry has no active app with the id " + app));
+    if (reading.app().isEmpty()) {
+      throw new KmsException(Kind.FORBIDDEN, "the registry has no active app with the id " + app);
+    }
+    return reading.app().get();
   }
 
   private Reading read(AppId app) {

@@ -22,13 +22,12 @@ public record BlockInterval(Duration time) {
   /** Returns the value for {@code CHAIN_CONFIRMATIONS}. */
   public int confirmations() {
     long blocks = Math.round((double) CONFIRMATION_TIME.toMillis() / time.toMillis());
-    return (int) Math.max(MIN_CONFIRMATIONS, Math.min(MAX_CONFIRMATIONS, blocks));
+    return Math.clamp(blocks, MIN_CONFIRMATIONS, MAX_CONFIRMATIONS);
   }
 
   /** Returns the value for {@code CHAIN_MAX_AGE_SECONDS}. */
   public Duration maxAge() {
     long seconds = time.multipliedBy(MAX_AGE_BLOCKS).toSeconds();
-    return Duration.ofSeconds(
-        Math.max(MIN_MAX_AGE_SECONDS, Math.min(MAX_MAX_AGE_SECONDS, seconds)));
+    return Duration.ofSeconds(Math.clamp(seconds, MIN_MAX_AGE_SECONDS, MAX_MAX_AGE_SECONDS));
   }
 }

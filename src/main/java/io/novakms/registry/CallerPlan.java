@@ -1,5 +1,7 @@
 package io.novakms.registry;
 
+import static io.novakms.registry.rpc.UnreadableException.ifReadable;
+
 import io.novakms.model.AppId;
 import io.novakms.model.AppVersion;
 import io.novakms.model.KmsException;
@@ -23,32 +25,19 @@ import java.util.Set;
  * What it takes to know whether a wallet may call: its instance, that instance's app, its version,
  * and the app's first version (protocol, section 2).
  */
-final class CallerPlan implements ReadPlan {
-  private final AppRegistryContract apps;
-  private final Wallet wallet;
-
+record CallerPlan(AppRegistryContract apps, Wallet wallet) implements ReadPlan {
   /** A record whose status can refuse the wallet, with the components of {@link Removal}. */
   record Subject(AppId app, String name, BigInteger since, boolean isRemoved) {}
-
-  CallerPlan(AppRegistryContract apps, Wallet wallet) {
-    this.apps = apps;
-    this.wallet = wallet;
-  }
 
   @Override
   public Set<ContractRead> needed(CallResults known) {
     Set<ContractRead> needed = new LinkedHashSet<>();
     needed.add(apps.getInstanceByWallet(wallet));
-    try {
-      instance(known)
-          .ifPresent(
-              instance -> {
-                needed.add(app(instance));
-                needed.add(version(instance));
-                needed.addAll(Enrollment.reads(apps, instance.appId()));
-              });
-    } catch (UnreadableException e) {
-      // No further reads; the judgement decodes the same answers.
+    // An unreadable record calls for no further reads; the judgement decodes the same answers.
+    Instance instance = ifReadable(() -> instance(known)).flatMap(found -> found).orElse(null);
+    if (instance != null) {
+      needed.addAll(List.of(app(instance), version(instance)));
+      needed.addAll(Enrollment.reads(apps, instance.appId()));
     }
     return needed;
   }
@@ -62,10 +51,6 @@ final class CallerPlan implements ReadPlan {
    */
   AppCaller judge(CallResults answers) {
     try {
-      // Older registries revert for a wallet that they don't know.
-      if (answers.isRefused(apps.getInstanceByWallet(wallet))) {
-        throw unknown();
-      }
       Instance instance = instance(answers).orElseThrow(this::unknown);
       check(instance.wallet().equals(wallet), "its record belongs to another wallet");
       check(instance.status() == InstanceStatus.ACTIVE, "its instance is not ACTIVE");
@@ -79,17 +64,14 @@ final class CallerPlan implements ReadPlan {
           key(instance),
           wallet,
           Optional.of(version),
-          Optional.of(Enrollment.read(apps, instance.appId(), answers)));
+          Optional.of(Enrollment.read(apps, instance.appId(), answers)),
+          Optional.empty());
     } catch (UnreadableException e) {
       if (e.isUnanswered()) {
         throw new ChainException("the record of " + wallet + ": " + e.getMessage(), e);
       }
       throw forbidden("its record can't be read: " + e.getMessage());
     }
-  }
-
-  Wallet wallet() {
-    return wallet;
   }
 
   /** Returns the wallet's instance, app and version, as far as they exist and can be read. */
@@ -123,7 +105,7 @@ final class CallerPlan implements ReadPlan {
   }
 
   private Optional<Instance> instance(CallResults answers) {
-    return answers.decode(apps.getInstanceByWallet(wallet), Instance::translate);
+    return Instance.read(answers, apps.getInstanceByWallet(wallet));
   }
 
   private ContractRead app(Instance instance) {

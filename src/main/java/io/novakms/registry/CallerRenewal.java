@@ -79,7 +79,7 @@ final class CallerRenewal {
   /** Returns the empty text for a failure, which no admitted wallet has among its answers. */
   private static String hash(CallResults answers, ContractRead read) {
     return answers.byRead().get(read) instanceof RpcResponse.Result result
-        ? UnorderedDigest.of(Stream.of(List.of(result.value().asString(""))))
+        ? UnorderedDigest.of(Stream.of(List.of(result.text())))
         : "";
   }
 }

@@ -52,10 +52,9 @@ public record Enrollment(BigInteger createdAt, Label name, Optional<Label> first
     ContractRead version = contract.getVersion(app, BigInteger.ONE);
     // For a missing version, some registries revert and others return a record of zeros.
     Optional<VersionListing> first =
-        answers.isRefused(version)
-            ? Optional.empty()
-            : Optional.of(answers.decode(version, VersionListing::translate))
-                .filter(listed -> listed.id().signum() != 0);
+        answers
+            .decodeUnlessRefused(version, VersionListing::translate)
+            .filter(listed -> listed.id().signum() != 0);
     return new Enrollment(
         answers.decode(record, AppRecord::createdAt),
         Label.of(answers.decode(record, AppListing::translate).metadata(), ""),

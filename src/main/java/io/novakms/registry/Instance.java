@@ -4,9 +4,10 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AbiReader;
+import io.novakms.registry.rpc.CallResults;
+import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
@@ -81,12 +82,17 @@ public record Instance(
             new AppId(struct.number(APP_ID)),
             struct.number(VERSION_ID),
             struct.wallet(OPERATOR),
-            url(struct.bytes(URL, Integer.MAX_VALUE)),
+            url(struct.text(URL)),
             key(struct.bytes(TEE_PUBKEY, Integer.MAX_VALUE)),
             struct.wallet(WALLET),
             struct.bool(ZK_VERIFIED),
             struct.constant(STATUS, InstanceStatus.values()),
             date(struct.number(REGISTERED_AT))));
+  }
+
+  /** Decodes the answer to {@code read}; empty for an unknown instance, even if that reverts. */
+  static Optional<Instance> read(CallResults answers, ContractRead read) {
+    return answers.isRefused(read) ? Optional.empty() : answers.decode(read, Instance::translate);
   }
 
   /** The wallet alone, for naming an instance of which another field can't be read. */
@@ -95,9 +101,8 @@ public record Instance(
   }
 
   /** What is no UTF-8 becomes U+FFFD, which no URL has. */
-  private static String url(byte[] registered) {
-    String text = new String(registered, StandardCharsets.UTF_8);
-    return text.substring(0, Math.min(text.length(), MAX_URL_CHARS + 1));
+  private static String url(String registered) {
+    return registered.substring(0, Math.min(registered.length(), MAX_URL_CHARS + 1));
   }
 
   private static String key(byte[] registered) {

@@ -1,5 +1,7 @@
 package io.novakms.registry;
 
+import static io.novakms.registry.rpc.UnreadableException.ifReadable;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AbiReader;
@@ -12,9 +14,7 @@ import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -28,7 +28,6 @@ final class MembershipPlan implements ReadPlan {
   static final int MAX_VERSIONS = 1_000;
 
   private static final int SELECTOR_CHARS = 10;
-  private static final String NONE = "0x" + "0".repeat(40);
 
   private final KmsRegistryContract kms;
   private final AppRegistryContract apps;
@@ -42,7 +41,7 @@ final class MembershipPlan implements ReadPlan {
     this.apps = apps;
     this.app = app;
     this.records =
-        Stream.of(instance(BigInteger.ONE), instance(new Wallet(NONE)), version(BigInteger.ONE))
+        Stream.of(instance(BigInteger.ONE), instance(Wallet.NOBODY), version(BigInteger.ONE))
             .map(read -> read.data().substring(0, SELECTOR_CHARS))
             .toList();
   }
@@ -57,7 +56,7 @@ final class MembershipPlan implements ReadPlan {
     List<ContractRead> records = isLegacy(known) ? addLegacy(known, needed) : active(known);
     for (ContractRead record : records) {
       needed.add(record);
-      readable(() -> known.decode(record, Instance::translate))
+      ifReadable(() -> known.decode(record, Instance::translate))
           .flatMap(instance -> instance)
           .filter(instance -> instance.appId().equals(app))
           .ifPresent(instance -> needed.add(version(instance.versionId())));
@@ -118,11 +117,8 @@ final class MembershipPlan implements ReadPlan {
    * @throws UnreadableException where it gave no list
    */
   Set<Wallet> listed(CallResults known) {
-    return known.decode(
-        activeInstances(),
-        hex ->
-            new LinkedHashSet<>(
-                AbiReader.of(hex).array(0, Instance.MAX_PER_LIST, AbiReader::wallet)));
+    AbiReader answer = known.decode(activeInstances(), AbiReader::of);
+    return new LinkedHashSet<>(answer.array(0, Instance.MAX_PER_LIST, AbiReader::wallet));
   }
 
   /**
@@ -144,36 +140,24 @@ final class MembershipPlan implements ReadPlan {
    * @throws UnreadableException where it gave no list
    */
   Set<BigInteger> ids(CallResults known, BigInteger version) {
-    return known.decode(
-        instancesOf(version),
-        hex ->
-            new LinkedHashSet<>(
-                AbiReader.of(hex).array(0, Instance.MAX_PER_LIST, AbiReader::number)));
+    AbiReader answer = known.decode(instancesOf(version), AbiReader::of);
+    return new LinkedHashSet<>(answer.array(0, Instance.MAX_PER_LIST, AbiReader::number));
   }
 
   private List<ContractRead> active(CallResults known) {
-    return readable(() -> listed(known)).orElse(Set.of()).stream().map(this::instance).toList();
+    return ifReadable(() -> listed(known)).orElse(Set.of()).stream().map(this::instance).toList();
   }
 
   private List<ContractRead> addLegacy(CallResults known, Set<ContractRead> needed) {
-    List<BigInteger> versions = readable(() -> versions(known)).orElse(List.of());
+    List<BigInteger> versions = ifReadable(() -> versions(known)).orElse(List.of());
     for (BigInteger version : versions) {
       needed.add(version(version));
       needed.add(instancesOf(version));
     }
     return versions.stream()
-        .flatMap(version -> readable(() -> ids(known, version)).orElse(Set.of()).stream())
+        .flatMap(version -> ifReadable(() -> ids(known, version)).orElse(Set.of()).stream())
         .limit(Instance.MAX_PER_LIST)
         .map(this::instance)
         .toList();
-  }
-
-  private static <T> Optional<T> readable(Supplier<T> value) {
-    try {
-      return Optional.of(value.get());
-    } catch (UnreadableException e) {
-      // SnapshotAssembler reports it, from the same answers.
-      return Optional.empty();
-    }
   }
 }

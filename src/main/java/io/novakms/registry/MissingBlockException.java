@@ -7,6 +7,6 @@ final class MissingBlockException extends ChainException {
   private static final long serialVersionUID = 1L;
 
   MissingBlockException(String message) {
-    super(message, null);
+    super(message);
   }
 }

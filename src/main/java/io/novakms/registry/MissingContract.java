@@ -6,6 +6,7 @@ import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,16 +47,11 @@ public final class MissingContract {
       if (!rpc.result(answers.get(0)).asString("").equals("0x")) {
         return Optional.empty();
       }
+      BigInteger chain = rpc.quantity(answers.get(1));
       return Optional.of(
-          rpc.name()
-              + " has the chain id "
-              + rpc.quantity(answers.get(1))
-              + ", and there is no contract at "
-              + setting
-              + " "
-              + read.contract()
-              + " on that chain: correct NODE_URL or the address. "
-              + RESET_HINT);
+          ("%s has the chain id %s, and there is no contract at %s %s on that chain: correct"
+                  + " NODE_URL or the address. %s")
+              .formatted(rpc.name(), chain, setting, read.contract(), RESET_HINT));
     } catch (ChainException e) {
       // The cause stays unknown, and the reading's own failure is reported.
       return Optional.empty();

@@ -1,6 +1,7 @@
 package io.novakms.registry;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
 import io.novakms.registry.AppOwners.ActiveApp;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.CallResults;
@@ -13,17 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the owner and the enrollment of one app. */
-final class OwnerPlan implements ReadPlan {
-  private final AppRegistryContract contract;
-  private final AppId app;
-  private final ContractRead read;
-
-  OwnerPlan(AppRegistryContract contract, AppId app) {
-    this.contract = contract;
-    this.app = app;
-    this.read = contract.getApp(app);
-  }
-
+record OwnerPlan(AppRegistryContract contract, AppId app) implements ReadPlan {
   @Override
   public Set<ContractRead> needed(CallResults known) {
     return new LinkedHashSet<>(Enrollment.reads(contract, app));
@@ -35,17 +26,14 @@ final class OwnerPlan implements ReadPlan {
    * @throws ChainException if the app's record cannot be read
    */
   Optional<ActiveApp> judge(CallResults results) {
+    ContractRead read = contract.getApp(app);
     try {
-      // For an unknown id, some registries revert and others return a record of zeros.
-      if (results.isRefused(read) || !results.decode(read, AppRecord::idOf).equals(app)) {
+      if (!AppsPlan.exists(contract, app, results)
+          || results.decode(read, AppRecord::translate).status() != AppStatus.ACTIVE) {
         return Optional.empty();
       }
-      return results.decode(read, AppRecord::translate).status() == AppStatus.ACTIVE
-          ? Optional.of(
-              new ActiveApp(
-                  results.decode(read, AppListing::ownerOf),
-                  Enrollment.read(contract, app, results)))
-          : Optional.empty();
+      Wallet owner = results.decode(read, AppListing::translate).owner();
+      return Optional.of(new ActiveApp(owner, Enrollment.read(contract, app, results)));
     } catch (UnreadableException e) {
       throw new ChainException("the registry's record of app " + app + " cannot be read", e);
     }

@@ -8,7 +8,6 @@ import io.novakms.model.Wallet;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +42,10 @@ final class Permissions {
 
     AppCaller caller() {
       return caller;
+    }
+
+    private Use asUse(Wallet wallet, long now) {
+      return new Use(wallet, caller.appId(), now - usedAt, expiresAt);
     }
 
     /** Returns whether the caller must refresh it. Another may after a pause, should that fail. */
@@ -147,7 +150,7 @@ final class Permissions {
   List<Use> recent(Duration maxIdle) {
     long now = ticker.nanos();
     return kept.asMap().entrySet().stream()
-        .map(entry -> use(entry, now))
+        .map(entry -> entry.getValue().asUse(entry.getKey(), now))
         .filter(use -> use.idleNanos() < maxIdle.toNanos())
         .sorted(Comparator.comparingLong(Use::idleNanos).thenComparing(Use::wallet))
         .toList();
@@ -159,15 +162,6 @@ final class Permissions {
         kept.asMap().values().stream()
             .filter(permission -> permission.expiresAt - nanos > 0)
             .map(Permission::caller)
-            .map(
-                caller ->
-                    List.of(
-                        caller.wallet(), caller.appId(), caller.key().hex(), caller.version())));
-  }
-
-  private static Use use(Map.Entry<Wallet, Permission> entry, long now) {
-    Permission permission = entry.getValue();
-    return new Use(
-        entry.getKey(), permission.caller.appId(), now - permission.usedAt, permission.expiresAt);
+            .map(one -> List.of(one.wallet(), one.appId(), one.key().hex(), one.version())));
   }
 }

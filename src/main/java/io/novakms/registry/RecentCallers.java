@@ -232,22 +232,17 @@ public final class RecentCallers {
     answeredAt = OptionalLong.of(start);
     boolean isComplete = true;
     for (int i = 0; i < wallets.size(); i++) {
-      isComplete &= renew(wallets.get(i), found.callers().get(i), found.readAt());
+      try {
+        permissions.renew(wallets.get(i), found.callers().get(i).get(), found.readAt());
+      } catch (KmsException e) {
+        if (AppAuthorizer.isRefusal(e)) {
+          permissions.remove(wallets.get(i));
+        } else {
+          isComplete = false;
+        }
+      }
     }
     return isComplete;
-  }
-
-  /** Returns whether the registry has answered, with a permission or a refusal. */
-  private boolean renew(Wallet wallet, Attempt<AppCaller> found, long readAt) {
-    try {
-      permissions.renew(wallet, found.get(), readAt);
-      return true;
-    } catch (KmsException e) {
-      if (AppAuthorizer.isRefusal(e)) {
-        permissions.remove(wallet);
-      }
-      return AppAuthorizer.isRefusal(e);
-    }
   }
 
   /** Reads {@code wallets} in parts of {@code size}, and returns whether each was complete. */

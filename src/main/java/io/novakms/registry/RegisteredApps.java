@@ -11,6 +11,7 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -137,29 +138,18 @@ public final class RegisteredApps {
       return Map.of();
     }
     try {
-      return answered(apps, member);
+      return remember(register.registered(apps), member);
+    } catch (ChainException e) {
+      LOG.log(Level.DEBUG, "the registry can''t be asked for apps: {0}", e.getMessage());
+      return Map.of();
     } finally {
       permits.release();
     }
   }
 
-  private Map<AppId, Boolean> answered(Set<AppId> apps, Wallet member) {
-    Map<AppId, Boolean> answers;
-    try {
-      answers = register.registered(apps);
-    } catch (ChainException e) {
-      LOG.log(Level.DEBUG, "the registry can''t be asked for apps: {0}", e.getMessage());
-      return Map.of();
-    }
-    int absent = 0;
-    for (Map.Entry<AppId, Boolean> answer : answers.entrySet()) {
-      if (answer.getValue()) {
-        known.put(answer.getKey(), true);
-      } else {
-        none.put(answer.getKey(), true);
-        absent++;
-      }
-    }
+  private Map<AppId, Boolean> remember(Map<AppId, Boolean> answers, Wallet member) {
+    answers.forEach((app, has) -> (has ? known : none).put(app, true));
+    int absent = Collections.frequency(answers.values(), false);
     if (absent > 0) {
       note(member, absent);
     }

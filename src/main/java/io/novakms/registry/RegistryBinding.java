@@ -8,7 +8,6 @@ import io.novakms.registry.rpc.CallResults;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.KmsRegistryContract;
-import io.novakms.registry.rpc.LastKnown;
 import io.novakms.registry.rpc.PinnedReads;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
@@ -18,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * Compares a node's settings with the app and the app registry to which {@code KMSRegistry} is
@@ -48,37 +46,27 @@ final class RegistryBinding {
   Optional<String> mismatch() {
     long now = ticker.nanos();
     if (last.filter(answer -> now - answer.atNanos() < MAX_AGE.toNanos()).isEmpty()) {
-      ask().ifPresent(answers -> note(answers, now));
+      try {
+        last = Optional.of(new Answer(compare(), now));
+      } catch (ChainException | UnreadableException e) {
+        // Unknown: the former answer stays, and the next call asks again.
+      }
     }
     return last.flatMap(Answer::mismatch);
   }
 
-  private Optional<CallResults> ask() {
+  private Optional<String> compare() {
     Set<ContractRead> both = new LinkedHashSet<>(List.of(kms.kmsAppId(), kms.novaAppRegistry()));
-    try {
-      return Optional.of(reads.read(known -> both, Optional.empty(), LastKnown.NONE).answers());
-    } catch (ChainException e) {
-      // Unknown: the former answer stays, and the next call asks again.
-      return Optional.empty();
-    }
-  }
-
-  private void note(CallResults answers, long now) {
-    try {
-      last = Optional.of(new Answer(compare(answers), now));
-    } catch (UnreadableException e) {
-      // As in ask(): an unanswered call neither confirms nor contradicts a setting.
-    }
-  }
-
-  private Optional<String> compare(CallResults answers) {
+    CallResults answers = reads.read(_ -> both).answers();
     List<String> faults = new ArrayList<>();
     BigInteger app = settings.kmsAppId().value();
-    value(answers, kms.kmsAppId(), abi -> abi.number(0))
+    answers
+        .decodeUnlessRefused(kms.kmsAppId(), hex -> AbiReader.of(hex).number(0))
         .filter(bound -> bound.signum() != 0 && !bound.equals(app))
         .ifPresent(bound -> faults.add(fault("KMS_APP_ID", app, "kmsAppId", bound)));
     Wallet apps = settings.appRegistry();
-    value(answers, kms.novaAppRegistry(), abi -> abi.wallet(0))
+    answers
+        .decodeUnlessRefused(kms.novaAppRegistry(), hex -> AbiReader.of(hex).wallet(0))
         .filter(bound -> !bound.equals(Wallet.NOBODY) && !bound.equals(apps))
         .ifPresent(
             bound ->
@@ -88,13 +76,6 @@ final class RegistryBinding {
         : Optional.of(
             String.join(". ", faults)
                 + ". Correct the node's settings, check KMS_REGISTRY_ADDRESS, and restart the node");
-  }
-
-  private static <T> Optional<T> value(
-      CallResults answers, ContractRead read, Function<AbiReader, T> field) {
-    return answers.isRefused(read)
-        ? Optional.empty()
-        : Optional.of(answers.decode(read, hex -> field.apply(AbiReader.of(hex))));
   }
 
   private static String fault(String setting, Object own, String getter, Object bound) {

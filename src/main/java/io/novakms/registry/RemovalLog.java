@@ -8,26 +8,6 @@ import java.util.Optional;
 
 /** Remembers the removals that look-ups have shown. No method waits. */
 public interface RemovalLog {
-  /** Remembers nothing, for a reader that serves no apps. */
-  RemovalLog NONE =
-      new RemovalLog() {
-        @Override
-        public void note(Removal removal, boolean hasEnded) {}
-
-        @Override
-        public void judged(Wallet wallet, Optional<Removal> lost) {}
-
-        @Override
-        public List<Removal> of(AppId app) {
-          return List.of();
-        }
-
-        @Override
-        public boolean binds(Removal removal) {
-          return false;
-        }
-      };
-
   /**
    * Takes a removal that a reading has shown.
    *

@@ -1,5 +1,7 @@
 package io.novakms.registry;
 
+import static io.novakms.registry.rpc.UnreadableException.ifReadable;
+
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
@@ -30,16 +32,8 @@ import java.util.function.Supplier;
  * answered, or that this node does not understand, is unknown: where it was not answered, its
  * former value stays, with its age.
  */
-final class SnapshotAssembler {
+record SnapshotAssembler(MembershipPlan plan, AppId app) {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
-
-  private final MembershipPlan plan;
-  private final AppId app;
-
-  SnapshotAssembler(MembershipPlan plan, AppId app) {
-    this.plan = plan;
-    this.app = app;
-  }
 
   /**
    * The snapshot that {@code reading} gives.
@@ -66,21 +60,12 @@ final class SnapshotAssembler {
 
   /** The hash that is set, by {@code answers}; empty where none is, or that is unknown. */
   Optional<SecretHash> hashIfKnown(CallResults answers) {
-    try {
-      return decoded(answers);
-    } catch (UnreadableException e) {
-      return Optional.empty();
-    }
+    return ifReadable(() -> decoded(answers)).flatMap(hash -> hash);
   }
 
   /** Returns whether {@code KMSRegistry} has answered with a hash, which may be zero. */
   boolean isHashKnown(CallResults answers) {
-    try {
-      decoded(answers);
-      return true;
-    } catch (UnreadableException e) {
-      return false;
-    }
+    return ifReadable(() -> decoded(answers)).isPresent();
   }
 
   private Optional<SecretHash> decoded(CallResults answers) {
@@ -170,7 +155,7 @@ final class SnapshotAssembler {
 
     void add(Wallet wallet, ContractRead record) {
       try {
-        Optional<Instance> found = decode(record);
+        Optional<Instance> found = Instance.read(answers, record);
         if (found.isEmpty() || !found.get().appId().equals(app)) {
           contradicted.put(
               wallet,
@@ -196,11 +181,6 @@ final class SnapshotAssembler {
       } catch (UnreadableException why) {
         unknown.put(wallet, why.getMessage());
       }
-    }
-
-    /** The instance; empty where the registry has none, which some say by a revert. */
-    private Optional<Instance> decode(ContractRead read) {
-      return answers.isRefused(read) ? Optional.empty() : answers.decode(read, Instance::translate);
     }
 
     private Member member(Instance instance) {

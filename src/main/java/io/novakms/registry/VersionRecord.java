@@ -5,7 +5,6 @@ import io.novakms.model.Hex;
 import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 
 /**
  * What a node reads of the struct {@code Version} of {@code NovaAppRegistry}.
@@ -32,8 +31,7 @@ public record VersionRecord(BigInteger id, VersionStatus status) {
 
   /** Decodes the name in the same struct. */
   public static String nameOf(String hex) {
-    return new String(
-        AbiReader.of(hex).at(0).bytes(NAME, Integer.MAX_VALUE), StandardCharsets.UTF_8);
+    return AbiReader.of(hex).at(0).text(NAME);
   }
 
   /** Decodes the members of the same struct by which key policies judge a caller. */

@@ -19,7 +19,6 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.ChainSource;
 import io.novakms.registry.rpc.ContractRead;
-import io.novakms.registry.rpc.HeadGuard;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.LastKnown;
@@ -27,7 +26,6 @@ import io.novakms.registry.rpc.PinnedReads;
 import io.novakms.registry.rpc.PinnedReads.Reading;
 import io.novakms.registry.rpc.Provider;
 import io.novakms.registry.rpc.ProviderDissent;
-import io.novakms.registry.rpc.ProviderPoll;
 import io.novakms.registry.rpc.ProviderQuorum;
 import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.Round;
@@ -49,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The chain over JSON-RPC. Safe for use by many threads. Every HTTP request is bounded in time by
@@ -85,7 +84,8 @@ public final class Web3Chain
   /** The chain's id; null before it was asked for. */
   private volatile BigInteger chainId;
 
-  private volatile RemovalLog removals = RemovalLog.NONE;
+  /** Empty for a reader that serves no apps. */
+  private volatile Optional<RemovalLog> removals = Optional.empty();
 
   /**
    * A chain that nothing has been asked of yet.
@@ -112,14 +112,11 @@ public final class Web3Chain
     this.kmsRegistry = config.kmsRegistry();
     this.rpcs = JsonRpc.toAll(config, transports, scheduler, ticker, listener);
     this.providers = rpcs.stream().map(Provider::new).toList();
-    this.source = source(config, scheduler);
-    this.reads =
-        new PinnedReads(
-            source,
-            new HeadGuard(config.maxAge(), clock, ticker),
-            config.confirmations(),
-            config.timeout(),
-            ticker);
+    this.source =
+        providers.size() == 1
+            ? providers.getFirst()
+            : new ProviderQuorum(providers, config, scheduler, ticker);
+    this.reads = new PinnedReads(source, config, clock, ticker);
     this.apps = new AppRegistryContract(config.appRegistry());
     this.renewal = new CallerRenewal(reads, apps);
     this.membership = new MembershipPlan(kms, apps, config.kmsAppId());
@@ -129,15 +126,6 @@ public final class Web3Chain
     this.submitter = new HashSubmitter(rpcs, kms, tee, config.resubmitAfter(), ticker);
     this.submitting = new Permits(1, scheduler);
     this.patience = config.timeout();
-  }
-
-  private ChainSource source(KmsConfig.Chain config, Scheduler scheduler) {
-    return providers.size() == 1
-        ? providers.get(0)
-        : new ProviderQuorum(
-            new ProviderPoll(providers, scheduler, config.timeout(), ticker),
-            config.maxAge(),
-            ticker);
   }
 
   @Override
@@ -162,21 +150,16 @@ public final class Web3Chain
     try {
       return assembler.assemble(reading, former, start);
     } catch (ChainException e) {
-      throw known == null
-          ? explainFirstFailure(e, reading.answers())
-          : MissingContract.explain(e, reading.answers(), membership, rpcs);
+      ChainException failure = MissingContract.explain(e, reading.answers(), membership, rpcs);
+      // A node that has never read the members may be asking the wrong contract, or for a wrong
+      // app.
+      if (known != null || !assembler.isHashKnown(reading.answers())) {
+        throw failure;
+      }
+      throw wrongSettings()
+          .map(wrong -> new ChainException(failure.getMessage() + ". " + wrong, failure))
+          .orElse(failure);
     }
-  }
-
-  /**
-   * A node that has never read the members may be asking the wrong contract, or for a wrong app.
-   */
-  private ChainException explainFirstFailure(ChainException failure, CallResults answers) {
-    ChainException explained = MissingContract.explain(failure, answers, membership, rpcs);
-    boolean hasKmsRegistry = assembler.isHashKnown(answers);
-    return (hasKmsRegistry ? wrongSettings() : Optional.<String>empty())
-        .map(wrong -> new ChainException(explained.getMessage() + ". " + wrong, explained))
-        .orElse(explained);
   }
 
   @Override
@@ -189,9 +172,8 @@ public final class Web3Chain
     Optional<SecretHash> hash = snapshot.masterSecretHash();
     if (hash.isEmpty()) {
       confirmation.none();
-      return snapshot.awaiting(Optional.empty(), 0);
     }
-    if (confirmation.isConfirmed(hash.get(), reading.block(), reading.head())) {
+    if (hash.isEmpty() || confirmation.isConfirmed(hash.get(), reading.block(), reading.head())) {
       return snapshot.awaiting(Optional.empty(), 0);
     }
     int more = 0;
@@ -225,7 +207,7 @@ public final class Web3Chain
   @Override
   public Submission submit(SecretHash hash) {
     if (!submitting.tryAcquire(patience)) {
-      throw new ChainException("an earlier tick is still waiting for the transaction", null);
+      throw new ChainException("an earlier tick is still waiting for the transaction");
     }
     try {
       return submitter.submit(hash);
@@ -251,7 +233,7 @@ public final class Web3Chain
    * @throws ChainException if no provider answers
    */
   public BigInteger balance(Wallet wallet) {
-    ChainException failure = new ChainException("no provider returned a balance", null);
+    ChainException failure = new ChainException("no provider returned a balance");
     for (JsonRpc rpc : rpcs) {
       try {
         return rpc.quantity(RpcCall.of("eth_getBalance", wallet.address(), "latest"));
@@ -330,14 +312,14 @@ public final class Web3Chain
   private ChainBlock verifiedBlock() {
     Known last = known;
     if (last == null) {
-      throw new ChainException("this node has not verified a block yet", null);
+      throw new ChainException("this node has not verified a block yet");
     }
     return last.snapshot.block();
   }
 
   /** Reports the removals that look-ups show to {@code log}, and refuses those that are undone. */
   public void follow(RemovalLog log) {
-    removals = log;
+    removals = Optional.of(log);
   }
 
   /** Returns how often the chain has gone back by more than a few blocks. Sends no request. */
@@ -353,8 +335,8 @@ public final class Web3Chain
   /** Reads all of them at one block, in as many requests as a single one takes. */
   @Override
   public List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
-    Reading reading = reads.read(new CallersPlan(apps, wallets), Optional.empty(), LastKnown.NONE);
-    RemovalCheck check = new RemovalCheck(removals, reads, reading);
+    Reading reading = reads.read(new CallersPlan(apps, wallets));
+    Optional<RemovalCheck> check = removals.map(log -> new RemovalCheck(log, reads, reading));
     return wallets.stream().map(wallet -> Attempt.of(() -> admit(wallet, reading, check))).toList();
   }
 
@@ -380,14 +362,16 @@ public final class Web3Chain
    * removals are unknown, the next renewal finds it.
    */
   private boolean isNeverRemoved(AppCaller caller) {
-    return Attempt.of(() -> removals.of(caller.appId())).result().orElse(List.of()).stream()
-        .noneMatch(removal -> removal.concerns(caller));
+    Optional<List<Removal>> noted =
+        removals.flatMap(log -> Attempt.of(() -> log.of(caller.appId())).result());
+    return noted.orElse(List.of()).stream().noneMatch(removal -> removal.concerns(caller));
   }
 
-  private AppCaller admit(Wallet wallet, Reading reading, RemovalCheck check) {
+  private AppCaller admit(Wallet wallet, Reading reading, Optional<RemovalCheck> check) {
     renewal.forget(wallet);
     CallerPlan plan = new CallerPlan(apps, wallet);
-    AppCaller caller = check.admit(plan, () -> judge(plan, reading));
+    Supplier<AppCaller> registry = () -> judge(plan, reading);
+    AppCaller caller = check.isPresent() ? check.get().admit(plan, registry) : registry.get();
     renewal.remember(wallet, reading.answers());
     return caller;
   }
@@ -407,7 +391,7 @@ public final class Web3Chain
   @Override
   public Map<AppId, Boolean> registered(Set<AppId> asked) {
     AppsPlan plan = new AppsPlan(apps, asked);
-    Reading reading = reads.read(plan, Optional.empty(), LastKnown.NONE);
+    Reading reading = reads.read(plan);
     Map<AppId, Boolean> judged = plan.judge(reading.answers());
     // What an earlier state does not have yet, the newest may.
     reading.doubt().ifPresent(doubt -> judged.values().removeIf(has -> !has));
@@ -417,11 +401,11 @@ public final class Web3Chain
   @Override
   public Optional<ActiveApp> ownerIfActive(AppId app) {
     OwnerPlan plan = new OwnerPlan(apps, app);
-    Reading reading = reads.read(plan, Optional.empty(), LastKnown.NONE);
+    Reading reading = reads.read(plan);
     Optional<ActiveApp> owner = plan.judge(reading.answers());
     // An app that an earlier state lacks may exist in the newest.
     if (owner.isEmpty() && reading.doubt().isPresent()) {
-      throw new ChainException(reading.doubt().get(), null);
+      throw new ChainException(reading.doubt().get());
     }
     return owner;
   }
@@ -430,9 +414,9 @@ public final class Web3Chain
   @Override
   public Map<AppId, AppStatus> statuses(Set<AppId> asked) {
     AppsPlan plan = new AppsPlan(apps, asked);
-    Reading reading = reads.read(plan, Optional.empty(), LastKnown.NONE);
+    Reading reading = reads.read(plan);
     if (reading.doubt().isPresent()) {
-      throw new ChainException(reading.doubt().get(), null);
+      throw new ChainException(reading.doubt().get());
     }
     Map<AppId, AppStatus> statuses = plan.statuses(reading.answers());
     if (!reading.block().equals(reading.head())) {

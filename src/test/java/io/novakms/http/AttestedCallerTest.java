@@ -62,7 +62,13 @@ class AttestedCallerTest extends ServedApp {
         wallet(),
         () ->
             new AppCaller(
-                APP, BigInteger.ONE, key(), wallet(), Optional.of(version), Optional.empty()));
+                APP,
+                BigInteger.ONE,
+                key(),
+                wallet(),
+                Optional.of(version),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   @Test

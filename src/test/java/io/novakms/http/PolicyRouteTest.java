@@ -346,6 +346,7 @@ class PolicyRouteTest extends ServedApp {
             instance.caller().publicKey(),
             instance.wallet(),
             Optional.of(version),
+            Optional.empty(),
             Optional.empty());
     node.registry.put(instance.wallet(), () -> caller);
     return instance;

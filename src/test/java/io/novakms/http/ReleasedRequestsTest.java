@@ -91,6 +91,7 @@ class ReleasedRequestsTest extends ServedChannel {
             app.caller().publicKey(),
             app.wallet(),
             Optional.of(new AppVersion(BigInteger.ONE, "ab".repeat(32), BigInteger.ONE)),
+            Optional.empty(),
             Optional.empty());
     node.registry.put(app.wallet(), () -> instance);
     write("there", "hi");

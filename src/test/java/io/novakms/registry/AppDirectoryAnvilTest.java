@@ -84,7 +84,9 @@ class AppDirectoryAnvilTest {
 
     TeePublicKey key = TeePublicKey.parse(Structs.TEE_PUBLIC_KEY);
     assertThat(caller)
-        .isEqualTo(new AppCaller(app, instance, key, APP, caller.version(), caller.enrollment()));
+        .isEqualTo(
+            new AppCaller(
+                app, instance, key, APP, caller.version(), caller.enrollment(), Optional.empty()));
     assertThat(caller.version().orElseThrow().id()).isEqualTo(FIRST_VERSION);
     assertThat(node.requests()).isEqualTo(2);
   }

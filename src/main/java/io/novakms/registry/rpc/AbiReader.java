@@ -3,6 +3,7 @@ package io.novakms.registry.rpc;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -68,10 +69,8 @@ public final class AbiReader {
   /** A wallet, the zero address included. */
   public Wallet wallet(int field) {
     byte[] word = word(field);
-    for (int i = 0; i < ADDRESS_PADDING; i++) {
-      if (word[i] != 0) {
-        throw UnreadableException.unanswered("an address has more than 20 bytes");
-      }
+    if (new BigInteger(1, word, 0, ADDRESS_PADDING).signum() != 0) {
+      throw UnreadableException.unanswered("an address has more than 20 bytes");
     }
     return Wallet.of(Arrays.copyOfRange(word, ADDRESS_PADDING, WORD));
   }
@@ -97,6 +96,11 @@ public final class AbiReader {
       throw UnreadableException.unanswered("it ends early");
     }
     return Arrays.copyOfRange(data, from, from + length);
+  }
+
+  /** A string of any length, in UTF-8. */
+  public String text(int field) {
+    return new String(bytes(field, Integer.MAX_VALUE), StandardCharsets.UTF_8);
   }
 
   /** The array that {@code field} points at, of up to {@code max} elements of one word each. */

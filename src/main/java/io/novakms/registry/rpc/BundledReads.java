@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Asks one provider for reads of contracts: in bundles, as large as it takes them, and each by
@@ -58,9 +60,7 @@ public final class BundledReads {
    */
   Answered askOnce(
       List<RetryableCall> beside, Set<ContractRead> reads, Object block, RetryDeadline patience) {
-    Asked asked = new Asked(reads);
-    Batch batch = ask(beside, sizes.next(), asked, block, patience);
-    return answered(beside, batch, asked);
+    return ask(beside, sizes.next(), new Asked(reads), block, patience);
   }
 
   /**
@@ -75,10 +75,10 @@ public final class BundledReads {
     Asked asked = new Asked(reads);
     int size = sizes.next();
     while (true) {
-      Batch batch = ask(beside, size, asked, block, patience);
+      Answered answered = ask(beside, size, asked, block, patience);
       boolean last = asked.open.isEmpty() || size == 1 || patience.isOver();
-      if (last || !areAnswered(beside, batch)) {
-        return answered(beside, batch, asked);
+      if (last || !areAnswered(beside, answered.beside())) {
+        return answered;
       }
       size = asked.refused ? BundleSize.below(Math.min(size, asked.open.size())) : 1;
     }
@@ -96,14 +96,6 @@ public final class BundledReads {
         new LinkedHashMap<>(ask(List.of(), reads, block, patience).answers().byRead());
     responses.values().removeIf(response -> !ContractResponse.counts(response));
     return responses;
-  }
-
-  private static Answered answered(List<RetryableCall> beside, Batch batch, Asked asked) {
-    return new Answered(
-        batch.answers().subList(0, beside.size()),
-        new CallResults(asked.answers),
-        asked.open,
-        asked.requests);
   }
 
   /** What was answered so far. */
@@ -134,20 +126,14 @@ public final class BundledReads {
   }
 
   private List<List<ContractRead>> bundles(Set<ContractRead> open, int size) {
-    List<List<ContractRead>> bundles = new ArrayList<>();
-    List<ContractRead> together = new ArrayList<>();
-    for (ContractRead read : open) {
-      if (alone.contains(read)) {
-        bundles.add(List.of(read));
-      } else {
-        together.add(read);
-      }
-    }
-    bundles.addAll(JsonRpc.parts(together, size));
+    Map<Boolean, List<ContractRead>> isAlone =
+        open.stream().collect(Collectors.partitioningBy(alone::contains));
+    List<List<ContractRead>> bundles = new ArrayList<>(JsonRpc.parts(isAlone.get(true), 1));
+    bundles.addAll(JsonRpc.parts(isAlone.get(false), size));
     return bundles;
   }
 
-  private Batch ask(
+  private Answered ask(
       List<RetryableCall> beside, int size, Asked asked, Object block, RetryDeadline patience) {
     List<List<ContractRead>> bundles = bundles(asked.open, size);
     List<RetryableCall> questions = new ArrayList<>(beside);
@@ -179,7 +165,8 @@ public final class BundledReads {
     } else if (largest > 1 || size == 1) {
       sizes.answered(size);
     }
-    return batch;
+    List<RpcResponse> besides = batch.answers().subList(0, beside.size());
+    return new Answered(besides, new CallResults(asked.answers), asked.open, asked.requests);
   }
 
   private void learnFromFailure(int largest, boolean mayBeTheSize, boolean isCertain) {
@@ -232,12 +219,8 @@ public final class BundledReads {
         && (failure.isUnrelatedToSize() || known && failure.isOfForm());
   }
 
-  private static boolean areAnswered(List<RetryableCall> calls, Batch batch) {
-    for (int i = 0; i < calls.size(); i++) {
-      if (!calls.get(i).isAnswer().test(batch.answers().get(i))) {
-        return false;
-      }
-    }
-    return true;
+  private static boolean areAnswered(List<RetryableCall> calls, List<RpcResponse> answers) {
+    return IntStream.range(0, calls.size())
+        .allMatch(i -> calls.get(i).isAnswer().test(answers.get(i)));
   }
 }

@@ -59,8 +59,7 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
   /** Returns whether the answer is {@code 0x}, as for an address without code, or is disputed. */
   public boolean mayLackContract(ContractRead read) {
     RpcResponse answer = byRead.get(read);
-    return answer instanceof RpcResponse.Unknown
-        || answer instanceof RpcResponse.Result result && result.value().asString("").equals("0x");
+    return answer instanceof RpcResponse.Unknown || answer != null && answer.text().equals("0x");
   }
 
   /**
@@ -75,9 +74,14 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
     if (doubt.isPresent()) {
       throw UnreadableException.unanswered(doubt.get());
     }
-    if (answer instanceof RpcResponse.Result result) {
-      return translator.apply(result.value().asString(""));
+    if (isRefused(read)) {
+      throw UnreadableException.malformed("the registry refuses to answer");
     }
-    throw UnreadableException.malformed("the registry refuses to answer");
+    return translator.apply(answer.text());
+  }
+
+  /** As {@link #decode}, but returns nothing if the contract {@linkplain #isRefused refused}. */
+  public <T> Optional<T> decodeUnlessRefused(ContractRead read, Function<String, T> translator) {
+    return isRefused(read) ? Optional.empty() : Optional.of(decode(read, translator));
   }
 }

@@ -59,8 +59,6 @@ final class ContractResponse {
 
   /** Returns a text that is equal for two answers that count and mean the same. */
   static String sense(RpcResponse answer) {
-    return answer instanceof RpcResponse.Result result
-        ? result.value().asString("").toLowerCase(Locale.ROOT)
-        : "refused";
+    return answer instanceof Result ? answer.text().toLowerCase(Locale.ROOT) : "refused";
   }
 }

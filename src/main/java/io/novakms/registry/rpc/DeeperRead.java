@@ -10,11 +10,7 @@ import java.util.Set;
  * @param isExpected whether every provider should have the block, so that a miss is retried
  */
 record DeeperRead(long number, Set<ContractRead> reads, boolean isExpected) {
-  static final DeeperRead NONE = new DeeperRead(-1, Set.of());
-
-  DeeperRead(long number, Set<ContractRead> reads) {
-    this(number, reads, true);
-  }
+  static final DeeperRead NONE = new DeeperRead(-1, Set.of(), true);
 
   boolean isAsked() {
     return number >= 0;

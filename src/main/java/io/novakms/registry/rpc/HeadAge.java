@@ -95,7 +95,7 @@ final class HeadAge {
 
   private void require(Duration age, String message) {
     if (age.compareTo(maxAge) > 0) {
-      throw new ChainException(message.formatted(age.toSeconds(), maxAge.toSeconds()), null);
+      throw new ChainException(message.formatted(age.toSeconds(), maxAge.toSeconds()));
     }
   }
 }

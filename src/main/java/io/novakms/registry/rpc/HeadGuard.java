@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  *
  * <p>Safe for use by many threads.
  */
-public final class HeadGuard {
+final class HeadGuard {
   /**
    * How many blocks nodes behind one URL differ by in good health, or a reorganisation takes back.
    */
@@ -54,7 +54,7 @@ public final class HeadGuard {
    * @param clock tells its age
    * @param ticker measures the patience, and the age a second time
    */
-  public HeadGuard(Duration maxAge, Clock clock, Ticker ticker) {
+  HeadGuard(Duration maxAge, Clock clock, Ticker ticker) {
     this.age = new HeadAge(maxAge, clock, ticker);
     this.ticker = ticker;
   }
@@ -88,7 +88,7 @@ public final class HeadGuard {
     }
     if (isFarBehind(head)) {
       hasGoneBack = true;
-      throw new ChainException(doubt.get(), null);
+      throw new ChainException(doubt.get());
     }
     return doubt;
   }

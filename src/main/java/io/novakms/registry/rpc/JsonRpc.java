@@ -4,6 +4,8 @@ import io.novakms.config.KmsConfig;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.registry.rpc.ChainListener.Outcome;
+import io.novakms.registry.rpc.RpcResponse.Failure;
+import io.novakms.registry.rpc.RpcTransport.RefusedException;
 import io.novakms.registry.rpc.RpcTransport.UnreachableException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
+import java.util.stream.Gatherers;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -87,18 +89,12 @@ public final class JsonRpc implements AutoCloseable {
       Ticker ticker,
       ChainListener listener) {
     List<String> names = ProviderNames.of(config.urls());
-    return IntStream.range(0, names.size())
-        .mapToObj(
-            i ->
-                new JsonRpc(
-                    names.get(i),
-                    config.urls().get(i),
-                    config,
-                    transports,
-                    scheduler,
-                    ticker,
-                    listener))
-        .toList();
+    List<JsonRpc> all = new ArrayList<>();
+    for (URI url : config.urls()) {
+      String name = names.get(all.size());
+      all.add(new JsonRpc(name, url, config, transports, scheduler, ticker, listener));
+    }
+    return List.copyOf(all);
   }
 
   /** Measures the time of requests. */
@@ -120,7 +116,7 @@ public final class JsonRpc implements AutoCloseable {
    * How long the provider wants to be left alone after {@code failure}; zero where it says none.
    */
   static Duration retryAfter(ChainException failure) {
-    return failure.getCause() instanceof RpcTransport.RefusedException refused
+    return failure.getCause() instanceof RefusedException refused
         ? refused.retryAfter()
         : Duration.ZERO;
   }
@@ -128,7 +124,7 @@ public final class JsonRpc implements AutoCloseable {
   /** Whether fewer calls at once may be answered where these failed. */
   static boolean mayBeTheSize(ChainException failure) {
     Throwable cause = failure.getCause();
-    return cause instanceof RpcTransport.RefusedException refused
+    return cause instanceof RefusedException refused
         ? refused.mayBeTheSize()
         : cause instanceof InterruptedIOException
             || cause instanceof RpcCodec.BatchRefusedException;
@@ -139,13 +135,12 @@ public final class JsonRpc implements AutoCloseable {
    * that was busy. A time-out is not: there is no time for another.
    */
   static boolean mayPass(ChainException failure) {
-    Throwable cause = failure.getCause();
-    if (cause instanceof UnreachableException unreachable && unreachable.isLasting()) {
-      return false;
-    }
-    return cause instanceof RpcTransport.RefusedException refused
-        ? refused.mayPass()
-        : cause instanceof IOException && outcome(cause) != Outcome.TIMED_OUT;
+    return switch (failure.getCause()) {
+      case RefusedException refused -> refused.mayPass();
+      case UnreachableException unreachable when unreachable.isLasting() -> false;
+      case IOException broken -> outcome(broken) != Outcome.TIMED_OUT;
+      case null, default -> false;
+    };
   }
 
   /**
@@ -182,11 +177,7 @@ public final class JsonRpc implements AutoCloseable {
 
   /** {@code all} in order, in parts of {@code size}; the last may be smaller. */
   static <T> List<List<T>> parts(List<T> all, int size) {
-    List<List<T>> parts = new ArrayList<>();
-    for (int from = 0; from < all.size(); from += size) {
-      parts.add(all.subList(from, Math.min(from + size, all.size())));
-    }
-    return parts;
+    return all.stream().gather(Gatherers.windowFixed(size)).toList();
   }
 
   /** Makes one call; see {@link #call(List)}. */
@@ -220,9 +211,8 @@ public final class JsonRpc implements AutoCloseable {
   public JsonNode result(RpcResponse answer) {
     return switch (answer) {
       case RpcResponse.Result result -> result.value();
-      case RpcResponse.Failure failure ->
-          throw new ChainException(name + " gave " + failure.describe(), null);
-      case RpcResponse.Unknown unknown -> throw new ChainException(unknown.why(), null);
+      case Failure failure -> throw new ChainException(name + " gave " + failure.describe());
+      case RpcResponse.Unknown unknown -> throw new ChainException(unknown.why());
     };
   }
 
@@ -267,15 +257,14 @@ public final class JsonRpc implements AutoCloseable {
 
   /** Some providers only throttle an exhausted account, so a partial answer still counts. */
   private List<RpcResponse> withinQuota(List<RpcResponse> answers) {
-    if (answers.stream().allMatch(it -> it instanceof RpcResponse.Failure f && f.isQuota())) {
-      throw ProviderLimitException.quota(
-          name, ((RpcResponse.Failure) answers.get(0)).describeCode());
+    if (answers.stream().allMatch(it -> it instanceof Failure f && f.isQuota())) {
+      throw ProviderLimitException.quota(name, ((Failure) answers.get(0)).describeCode());
     }
     return answers;
   }
 
   private Batch postInParts(List<RpcCall> calls, ChainException refusal) {
-    int size = (calls.size() + PARTS - 1) / PARTS;
+    int size = Math.ceilDiv(calls.size(), PARTS);
     List<Batch> batches = new ArrayList<>(PARTS + 1);
     batches.add(new Batch(List.of(), 1));
     for (List<RpcCall> part : parts(calls, size)) {
@@ -291,9 +280,9 @@ public final class JsonRpc implements AutoCloseable {
 
   /** Whether the provider refused a batch as a whole, as nodes do that limit them. */
   private static boolean isBatchTooLarge(ChainException failure) {
-    return failure.getCause() instanceof RpcTransport.RefusedException refused
-            && refused.isTooLarge()
-        || failure.getCause() instanceof RpcCodec.BatchRefusedException;
+    Throwable cause = failure.getCause();
+    return cause instanceof RefusedException refused && refused.isTooLarge()
+        || cause instanceof RpcCodec.BatchRefusedException;
   }
 
   /** How many calls may go into one request without being too many for the provider. */
@@ -303,7 +292,7 @@ public final class JsonRpc implements AutoCloseable {
 
   /** Blocks for {@code time}. */
   public void pause(Duration time) {
-    if (time.isZero() || time.isNegative()) {
+    if (!time.isPositive()) {
       return;
     }
     CompletableFuture<Void> over = new CompletableFuture<>();
@@ -324,7 +313,7 @@ public final class JsonRpc implements AutoCloseable {
    * Waits out a short {@code Retry-After}, because a failure would make the caller split batches.
    */
   private void awaitRetryAfter() {
-    Optional<RpcTransport.RefusedException> pending = retryAfter.pending();
+    Optional<RefusedException> pending = retryAfter.pending();
     if (pending.isEmpty()) {
       return;
     }
@@ -354,7 +343,7 @@ public final class JsonRpc implements AutoCloseable {
 
   /** The error that a refusal holds for each call. */
   private List<RpcResponse> refusals(IOException failure, int calls) {
-    if (failure instanceof RpcTransport.RefusedException refused) {
+    if (failure instanceof RefusedException refused) {
       retryAfter.refused(refused);
       if (refused.isTooMany()) {
         rateLimit.refused();
@@ -370,7 +359,7 @@ public final class JsonRpc implements AutoCloseable {
   private void count(List<RpcResponse> answers) {
     long limited =
         answers.stream()
-            .filter(answer -> answer instanceof RpcResponse.Failure failure && failure.isLimit())
+            .filter(answer -> answer instanceof Failure failure && failure.isLimit())
             .count();
     if (limited == answers.size() && limited > 0) {
       rateLimit.refused();
@@ -380,14 +369,12 @@ public final class JsonRpc implements AutoCloseable {
   }
 
   private static Outcome outcome(Throwable failure) {
-    if (failure instanceof RpcTransport.RefusedException
-        || failure instanceof RpcCodec.MalformedException) {
-      return Outcome.REFUSED;
-    }
-    boolean isTimedOut =
-        failure instanceof InterruptedIOException
-            || failure instanceof UnreachableException unreachable && unreachable.isTimedOut();
-    return isTimedOut ? Outcome.TIMED_OUT : Outcome.UNREACHABLE;
+    return switch (failure) {
+      case RefusedException _, RpcCodec.MalformedException _ -> Outcome.REFUSED;
+      case InterruptedIOException _ -> Outcome.TIMED_OUT;
+      case UnreachableException unreachable when unreachable.isTimedOut() -> Outcome.TIMED_OUT;
+      default -> Outcome.UNREACHABLE;
+    };
   }
 
   private ChainException interrupted(Exception cause) {
@@ -398,7 +385,7 @@ public final class JsonRpc implements AutoCloseable {
     if (cause instanceof UnreachableException) {
       return new ChainException(name + " can't be reached: " + cause.getMessage(), cause);
     }
-    if (cause instanceof RpcTransport.RefusedException refused && refused.isQuota()) {
+    if (cause instanceof RefusedException refused && refused.isQuota()) {
       return ProviderLimitException.quota(name, refused.getMessage());
     }
     String what =

@@ -1,6 +1,8 @@
 package io.novakms.registry.rpc;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.model.Ticker;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -64,18 +66,12 @@ public final class PinnedReads {
   /** Whether the last reading found no usable head. Asking several times has not helped then. */
   private volatile boolean isStuck;
 
-  /**
-   * Reads of {@code source}.
-   *
-   * @param confirmations how many blocks behind the newest is read
-   * @param timeout limit of one request
-   */
-  public PinnedReads(
-      ChainSource source, HeadGuard guard, int confirmations, Duration timeout, Ticker ticker) {
+  /** Reads {@code source} with the confirmations, the time-out and the age of {@code config}. */
+  public PinnedReads(ChainSource source, KmsConfig.Chain config, Clock clock, Ticker ticker) {
     this.source = source;
-    this.guard = guard;
-    this.confirmations = confirmations;
-    this.time = timeout.multipliedBy(TIMES);
+    this.guard = new HeadGuard(config.maxAge(), clock, ticker);
+    this.confirmations = config.confirmations();
+    this.time = config.timeout().multipliedBy(TIMES);
     this.ticker = ticker;
   }
 
@@ -89,7 +85,7 @@ public final class PinnedReads {
    *     head is too old or too far behind; that single reads fail is part of the answers
    */
   public Reading read(ReadPlan plan, Optional<Reading> previous, LastKnown former) {
-    RetryDeadline patience = RetryDeadline.of(ticker, time);
+    RetryDeadline patience = patience();
     Look look = look(plan, previous, patience);
     Round newest = look.newest;
     if (look.shows(previous)) {
@@ -98,7 +94,7 @@ public final class PinnedReads {
       return previous.get().seenAgain(newest.block(), at, newest.requests(), look.doubt);
     }
     if (previous.isPresent() && look.doubt.isPresent()) {
-      throw new ChainException(look.doubt.get(), null);
+      throw new ChainException(look.doubt.get());
     }
     CallResults seen = former.fill(newest.answers(), plan::mayKeep);
     Round pinned =
@@ -117,9 +113,14 @@ public final class PinnedReads {
         false);
   }
 
+  /** Carries out a {@code plan} that has no earlier reading, and fails as above. */
+  public Reading read(ReadPlan plan) {
+    return read(plan, Optional.empty(), LastKnown.NONE);
+  }
+
   /** Only what {@code plan} wants of an earlier block than {@code head}. */
   public Optional<Round> deep(ReadPlan plan, ChainBlock head) {
-    return source.at(head, Set.of(), deepBelow(head, plan), RetryDeadline.of(ticker, time)).deep();
+    return source.at(head, Set.of(), deepBelow(head, plan), patience()).deep();
   }
 
   /**
@@ -128,7 +129,7 @@ public final class PinnedReads {
    * @throws ChainException if no provider can be read, or the block is missing or replaced
    */
   public CallResults at(ChainBlock block, Set<ContractRead> reads) {
-    return source.at(block, reads, DeeperRead.NONE, RetryDeadline.of(ticker, time)).answers();
+    return source.at(block, reads, DeeperRead.NONE, patience()).answers();
   }
 
   /**
@@ -141,14 +142,8 @@ public final class PinnedReads {
     if (number >= block.number()) {
       return Optional.of(block).filter(_ -> number == block.number());
     }
-    return source
-        .at(
-            block,
-            Set.of(),
-            new DeeperRead(number, Set.of(), false),
-            RetryDeadline.of(ticker, time))
-        .deep()
-        .map(Round::block);
+    DeeperRead earlier = new DeeperRead(number, Set.of(), false);
+    return source.at(block, Set.of(), earlier, patience()).deep().map(Round::block);
   }
 
   /** See {@link HeadGuard#setbacks}. */
@@ -197,11 +192,8 @@ public final class PinnedReads {
       return round;
     }
     Round last = source.at(pin, more, DeeperRead.NONE, patience);
-    return new Round(
-        pin,
-        round.answers().plus(last.answers()),
-        round.deep(),
-        round.requests() + last.requests());
+    CallResults all = round.answers().plus(last.answers());
+    return new Round(pin, all, round.deep(), round.requests() + last.requests());
   }
 
   private Round confirmed(
@@ -211,21 +203,24 @@ public final class PinnedReads {
     Set<ContractRead> unseen =
         new LinkedHashSet<>(plan.isKnownAfterOneRound() ? Set.of() : plan.needed(seen));
     unseen.removeAll(newest.answers().reads());
-    Round found = source.at(newest.block(), unseen, new DeeperRead(number, Set.of()), patience);
-    ChainBlock pin =
-        found
-            .deep()
-            .orElseThrow(
-                () -> new ChainException(JsonRpc.NAME + " does not give block " + number, null))
-            .block();
+    Round found =
+        source.at(newest.block(), unseen, new DeeperRead(number, Set.of(), true), patience);
+    if (found.deep().isEmpty()) {
+      throw new ChainException(JsonRpc.NAME + " does not give block " + number);
+    }
+    ChainBlock pin = found.deep().get().block();
     CallResults known = former.fill(newest.answers().plus(found.answers()), plan::mayKeep);
     DeeperRead deep = confirmations < DEPTH ? deepBelow(newest.block(), plan) : DeeperRead.NONE;
     return source.at(pin, plan.needed(known), deep, patience).after(found.requests());
   }
 
-  private DeeperRead deepBelow(ChainBlock head, ReadPlan plan) {
+  private static DeeperRead deepBelow(ChainBlock head, ReadPlan plan) {
     return plan.deep().isEmpty()
         ? DeeperRead.NONE
-        : new DeeperRead(Math.max(0, head.number() - DEPTH), plan.deep());
+        : new DeeperRead(Math.max(0, head.number() - DEPTH), plan.deep(), true);
+  }
+
+  private RetryDeadline patience() {
+    return RetryDeadline.of(ticker, time);
   }
 }

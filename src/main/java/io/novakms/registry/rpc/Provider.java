@@ -3,11 +3,11 @@ package io.novakms.registry.rpc;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.registry.rpc.BundledReads.Answered;
 import io.novakms.registry.rpc.RpcResponse.Failure;
-import io.novakms.registry.rpc.RpcResponse.Result;
 import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,18 +110,10 @@ public final class Provider implements ChainSource {
   private void checkChain(BigInteger required, BigInteger served) {
     if (!served.equals(required)) {
       throw new ChainException(
-          name()
-              + " now serves chain "
-              + served
-              + ", but this node started on chain "
-              + required
-              + ": correct the provider before you restart the node",
-          null);
+          ("%s now serves chain %s, but this node started on chain %s: correct the provider"
+                  + " before you restart the node")
+              .formatted(name(), served, required));
     }
-  }
-
-  private static boolean isNumber(RpcResponse answer) {
-    return answer instanceof Result result && Quantity.find(result.value()).isPresent();
   }
 
   @Override
@@ -147,12 +139,9 @@ public final class Provider implements ChainSource {
     ChainBlock there = translated(found.beside().get(0));
     if (!there.equals(pin)) {
       throw new ChainException(
-          name()
-              + " shows two blocks of height "
-              + pin.number()
-              + ": the chain was reorganised while it was being read, or the provider's"
-              + " servers are on different forks",
-          null);
+          ("%s shows two blocks of height %s: the chain was reorganised while it was being read,"
+                  + " or the provider's servers are on different forks")
+              .formatted(name(), pin.number()));
     }
     return new Round(there, found.answers(), deep(deep, found.beside()), before + found.requests());
   }
@@ -182,7 +171,11 @@ public final class Provider implements ChainSource {
   }
 
   public static boolean isTrue(RpcResponse answer) {
-    return answer instanceof Result reported && reported.value().asBoolean(false);
+    return answer.value().asBoolean(false);
+  }
+
+  private static boolean isNumber(RpcResponse answer) {
+    return Quantity.find(answer.value()).isPresent();
   }
 
   @Override
@@ -196,13 +189,7 @@ public final class Provider implements ChainSource {
 
   /** The block that {@code answer} holds; empty where it holds none. */
   private static Optional<ChainBlock> found(RpcResponse answer) {
-    try {
-      return answer instanceof Result result
-          ? Optional.of(ChainBlock.translate(result.value()))
-          : Optional.empty();
-    } catch (UnreadableException e) {
-      return Optional.empty();
-    }
+    return UnreadableException.ifReadable(() -> ChainBlock.translate(answer.value()));
   }
 
   /** Whether no read was answered, as the provider does not understand how it is asked. */
@@ -217,11 +204,8 @@ public final class Provider implements ChainSource {
       return Optional.empty();
     }
     Map<ContractRead, RpcResponse> answers = new LinkedHashMap<>();
-    int place = 2;
-    for (ContractRead read : deep.reads()) {
-      answers.put(read, beside.get(place));
-      place++;
-    }
+    Iterator<RpcResponse> given = beside.listIterator(2);
+    deep.reads().forEach(read -> answers.put(read, given.next()));
     return found(beside.get(1))
         .map(block -> new Round(block, new CallResults(answers), Optional.empty(), 0));
   }

@@ -37,7 +37,7 @@ final class ProviderBackOff {
    */
   synchronized void requireDue() {
     if (isDown() && nextAttempt - ticker.nanos() > 0) {
-      throw new ChainException(lastFailure, null);
+      throw new ChainException(lastFailure);
     }
   }
 

@@ -9,7 +9,7 @@ public final class ProviderLimitException extends ChainException {
           + " providers";
 
   private ProviderLimitException(String message) {
-    super(message, null);
+    super(message);
   }
 
   /** Reports an exhausted quota. {@code evidence} is an HTTP status or an error code. */

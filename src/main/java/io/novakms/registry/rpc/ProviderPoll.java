@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Asks several providers at once. A provider that hangs delays no other, and blocks a bounded
  * number of workers. Safe for use by many threads.
  */
-public final class ProviderPoll {
+final class ProviderPoll {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 
   /** Questions to one provider that are under way. */
@@ -34,7 +34,6 @@ public final class ProviderPoll {
   private final List<Provider> providers;
   private final Map<Provider, Permits> permits;
   private final Scheduler scheduler;
-  private final Duration timeout;
   private final Duration time;
   private final Ticker ticker;
 
@@ -48,13 +47,11 @@ public final class ProviderPoll {
    * @param timeout limit of one request
    * @param ticker measures how long all of them may take
    */
-  public ProviderPoll(
-      List<Provider> providers, Scheduler scheduler, Duration timeout, Ticker ticker) {
+  ProviderPoll(List<Provider> providers, Scheduler scheduler, Duration timeout, Ticker ticker) {
     this.providers = List.copyOf(providers);
     this.permits =
         providers.stream().collect(Collectors.toMap(p -> p, p -> new Permits(AT_ONCE, scheduler)));
     this.scheduler = scheduler;
-    this.timeout = timeout;
     this.time = timeout.multipliedBy(TIMES);
     this.ticker = ticker;
   }
@@ -68,15 +65,6 @@ public final class ProviderPoll {
     <S> Reply<S> with(S other) {
       return new Reply<>(provider, Optional.of(other), Optional.empty());
     }
-  }
-
-  /** Returns the limit of one request. */
-  Duration timeout() {
-    return timeout;
-  }
-
-  List<Provider> providers() {
-    return providers;
   }
 
   /**
@@ -193,7 +181,6 @@ public final class ProviderPoll {
   }
 
   private static <T> Reply<T> failed(Provider provider, String why) {
-    return new Reply<>(
-        provider.name(), Optional.empty(), Optional.of(new ChainException(why, null)));
+    return new Reply<>(provider.name(), Optional.empty(), Optional.of(new ChainException(why)));
   }
 }

@@ -1,6 +1,8 @@
 package io.novakms.registry.rpc;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.model.Majority;
+import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.registry.rpc.ProviderAgreement.Comparison;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
@@ -8,6 +10,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,7 +21,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Several providers: an answer counts where a majority of all configured providers gives it for the
@@ -42,21 +45,20 @@ public final class ProviderQuorum implements ChainSource {
   private final int all;
   private final int needed;
   private final Duration maxAge;
+  private final Duration shortestWait;
   private final ProviderAgreement agreement;
 
   /** The number of the highest head that a majority has confirmed. */
   private final AtomicLong highestHead = new AtomicLong();
 
-  /**
-   * Creates a majority of the providers that {@code poll} asks.
-   *
-   * @param maxAge {@code CHAIN_MAX_AGE_SECONDS}; zero sets no limit
-   */
-  public ProviderQuorum(ProviderPoll poll, Duration maxAge, Ticker ticker) {
-    this.maxAge = maxAge;
-    this.agreement = new ProviderAgreement(poll.providers(), maxAge, ticker);
-    this.poll = poll;
-    this.all = poll.providers().size();
+  /** Creates a majority of {@code providers}, which {@code scheduler} asks at once. */
+  public ProviderQuorum(
+      List<Provider> providers, KmsConfig.Chain config, Scheduler scheduler, Ticker ticker) {
+    this.maxAge = config.maxAge();
+    this.shortestWait = config.timeout().dividedBy(TIMEOUT_DIVISOR);
+    this.agreement = new ProviderAgreement(providers, maxAge, ticker);
+    this.poll = new ProviderPoll(providers, scheduler, config.timeout(), ticker);
+    this.all = providers.size();
     this.needed = new Majority(all).size();
   }
 
@@ -101,24 +103,26 @@ public final class ProviderQuorum implements ChainSource {
   }
 
   private boolean hasMajorityForAnswers(List<Reply<Round>> replies, Set<ContractRead> reads) {
-    List<Reply<Round>> given = replies.stream().filter(one -> one.value().isPresent()).toList();
+    List<Reply<Round>> given = having(replies, _ -> true);
     return given.size() >= needed && answers(given, reads).areComplete();
+  }
+
+  private static List<Reply<Round>> having(List<Reply<Round>> replies, Predicate<Round> wanted) {
+    return replies.stream().filter(reply -> reply.value().filter(wanted).isPresent()).toList();
   }
 
   /** The wait grows with the lag, so that a fast provider that has stalled can't set the head. */
   private Duration waitForOthers(List<Reply<Round>> replies) {
     ChainBlock shared = candidates(replies).get(0);
     Instant newest =
-        replies.stream()
-            .flatMap(reply -> reply.value().stream())
+        rounds(replies)
             .map(Round::block)
             .filter(head -> head.number() > shared.number() + 1)
             .map(ChainBlock::timestamp)
             .max(Comparator.naturalOrder())
             .orElse(shared.timestamp());
     Duration wait = Duration.between(shared.timestamp(), newest).dividedBy(LAG_DIVISOR);
-    Duration shortest = poll.timeout().dividedBy(TIMEOUT_DIVISOR);
-    return wait.compareTo(shortest) > 0 ? wait : shortest;
+    return wait.compareTo(shortestWait) > 0 ? wait : shortestWait;
   }
 
   private Round newestAmong(
@@ -153,13 +157,7 @@ public final class ProviderQuorum implements ChainSource {
       Set<ContractRead> reads,
       RetryDeadline patience) {
     CallResults known =
-        answers(
-            replies.stream()
-                .filter(
-                    reply ->
-                        reply.value().filter(r -> r.block().number() >= head.number()).isPresent())
-                .toList(),
-            reads);
+        answers(having(replies, round -> round.block().number() >= head.number()), reads);
     if (!known.areComplete()) {
       return confirm(head, heads, reads, patience);
     }
@@ -173,30 +171,27 @@ public final class ProviderQuorum implements ChainSource {
    */
   private Round confirm(
       ChainBlock head, Comparison heads, Set<ContractRead> reads, RetryDeadline patience) {
-    return askForBlock(
-        head,
-        reads,
-        false,
+    Function<Provider, Round> question =
         provider -> {
           Round there = provider.at(head, reads, DeeperRead.NONE, patience);
           if (!maxAge.isZero()) {
             requireRecent(head, provider.name(), heads.headOf(provider));
           }
           return there;
-        });
+        };
+    return askForBlock(head, reads, false, question);
   }
 
   private void requireRecent(ChainBlock head, String provider, Optional<ChainBlock> own) {
     if (own.isEmpty()) {
-      throw new ChainException(provider + " has not returned its newest block", null);
+      throw new ChainException(provider + " has not returned its newest block");
     }
     if (own.get().isLaterThan(head, maxAge)) {
       throw new ChainException(
           provider
               + " is at block "
               + own.get().number()
-              + ", which is more than CHAIN_MAX_AGE_SECONDS newer, so another provider has stalled",
-          null);
+              + ", which is more than CHAIN_MAX_AGE_SECONDS newer, so another provider has stalled");
     }
   }
 
@@ -213,28 +208,22 @@ public final class ProviderQuorum implements ChainSource {
       Set<ContractRead> reads,
       boolean needsDeep,
       Function<Provider, Round> question) {
+    Predicate<List<Reply<Round>>> hasDeep =
+        some -> !needsDeep || agreed(some, reads).flatMap(Round::deep).isPresent();
     List<Reply<Round>> replies =
-        poll.ask(
-            question,
-            some ->
-                isEnough(some, reads)
-                    && (!needsDeep || agreed(some, reads).flatMap(Round::deep).isPresent()));
+        poll.ask(question, some -> isEnough(some, reads) && hasDeep.test(some));
     return agreed(replies, reads).orElseThrow(() -> disagreement("block " + pin.number(), replies));
   }
 
   @Override
   public boolean minesOnDemand() {
-    return majority(askUntilAgreed(Provider::minesOnDemand), mines -> mines)
-        .filter(Map.Entry::getKey)
-        .isPresent();
+    return majority(askUntilAgreed(Provider::minesOnDemand), mines -> mines).orElse(false);
   }
 
   @Override
   public BigInteger chainId() {
     List<Reply<BigInteger>> replies = askUntilAgreed(Provider::chainId);
-    return majority(replies, id -> id)
-        .map(Map.Entry::getKey)
-        .orElseThrow(() -> disagreement("the chain's id", replies));
+    return majority(replies, id -> id).orElseThrow(() -> disagreement("the chain's id", replies));
   }
 
   private <T> List<Reply<T>> askUntilAgreed(Function<Provider, T> question) {
@@ -243,10 +232,8 @@ public final class ProviderQuorum implements ChainSource {
 
   private boolean isEnough(List<Reply<Round>> replies, Set<ContractRead> reads) {
     return agreed(replies, reads)
-        .filter(
-            round ->
-                round.answers().byRead().values().stream()
-                    .noneMatch(RpcResponse.Unknown.class::isInstance))
+        .map(round -> round.answers().byRead().values())
+        .filter(answers -> answers.stream().noneMatch(RpcResponse.Unknown.class::isInstance))
         .isPresent();
   }
 
@@ -254,24 +241,16 @@ public final class ProviderQuorum implements ChainSource {
   private Optional<Round> agreed(List<Reply<Round>> replies, Set<ContractRead> reads) {
     return majority(replies, Round::block)
         .map(
-            there ->
-                new Round(
-                    there.getKey(),
-                    answers(there.getValue(), reads),
-                    deep(there.getValue()),
-                    requests(there.getValue())));
+            block -> {
+              List<Reply<Round>> there = having(replies, round -> round.block().equals(block));
+              return new Round(block, answers(there, reads), deep(there), requests(there));
+            });
   }
 
-  /** What a majority of all providers has in common by {@code key}, and its replies. */
-  private <T, K> Optional<Map.Entry<K, List<Reply<T>>>> majority(
-      List<Reply<T>> replies, Function<T, K> key) {
-    return replies.stream()
-        .filter(reply -> reply.value().isPresent())
-        .collect(Collectors.groupingBy(reply -> key.apply(reply.value().get())))
-        .entrySet()
-        .stream()
-        .filter(same -> same.getValue().size() >= needed)
-        .findFirst();
+  /** What a majority of all providers has in common by {@code key}. */
+  private <T, K> Optional<K> majority(List<Reply<T>> replies, Function<T, K> key) {
+    List<K> given = replies.stream().flatMap(reply -> reply.value().stream()).map(key).toList();
+    return given.stream().filter(one -> Collections.frequency(given, one) >= needed).findFirst();
   }
 
   private CallResults answers(List<Reply<Round>> replies, Set<ContractRead> reads) {
@@ -292,29 +271,24 @@ public final class ProviderQuorum implements ChainSource {
   /** The answer that a majority gave; else which provider said what. */
   private RpcResponse agreed(Map<String, RpcResponse> reported) {
     Map<String, List<String>> bySense = new LinkedHashMap<>();
-    reported.forEach(
-        (provider, answer) -> {
-          if (ContractResponse.counts(answer)) {
-            bySense
-                .computeIfAbsent(ContractResponse.sense(answer), s -> new ArrayList<>())
-                .add(provider);
-          }
-        });
-    for (List<String> providers : bySense.values()) {
-      if (providers.size() >= needed) {
-        return reported.get(providers.get(0));
+    Set<String> words = new LinkedHashSet<>();
+    for (Map.Entry<String, RpcResponse> one : reported.entrySet()) {
+      Optional<String> doubt = ContractResponse.doubt(one.getValue());
+      if (doubt.isPresent()) {
+        words.add(one.getKey() + ": " + doubt.get());
+      } else {
+        String sense = ContractResponse.sense(one.getValue());
+        bySense.computeIfAbsent(sense, _ -> new ArrayList<>()).add(one.getKey());
       }
     }
-    Set<String> words = new LinkedHashSet<>();
-    reported.forEach(
-        (provider, answer) ->
-            ContractResponse.doubt(answer).ifPresent(why -> words.add(provider + ": " + why)));
+    for (List<String> providers : bySense.values()) {
+      if (providers.size() >= needed) {
+        return reported.get(providers.getFirst());
+      }
+    }
     if (bySense.size() > 1) {
-      words.add(
-          "different answers by "
-              + bySense.values().stream()
-                  .map(providers -> String.join(" and ", providers))
-                  .collect(Collectors.joining(", against ")));
+      List<String> camps = bySense.values().stream().map(one -> String.join(" and ", one)).toList();
+      words.add("different answers by " + String.join(", against ", camps));
     }
     return new RpcResponse.Unknown(
         "no " + needed + " of " + all + " providers agree" + words(words));
@@ -334,8 +308,7 @@ public final class ProviderQuorum implements ChainSource {
   /** The heads that providers gave, from the highest down that a majority may have. */
   private List<ChainBlock> candidates(List<Reply<Round>> replies) {
     List<ChainBlock> heads =
-        replies.stream()
-            .flatMap(reply -> reply.value().stream())
+        rounds(replies)
             .map(Round::block)
             .sorted(Comparator.comparingLong(ChainBlock::number).reversed())
             .toList();
@@ -347,26 +320,23 @@ public final class ProviderQuorum implements ChainSource {
   }
 
   private static int requests(List<Reply<Round>> replies) {
-    return replies.stream()
-        .flatMap(reply -> reply.value().stream())
-        .mapToInt(Round::requests)
-        .max()
-        .orElse(0);
+    return rounds(replies).mapToInt(Round::requests).max().orElse(0);
+  }
+
+  private static Stream<Round> rounds(List<Reply<Round>> replies) {
+    return replies.stream().flatMap(reply -> reply.value().stream());
   }
 
   private ChainException disagreement(String what, List<? extends Reply<?>> replies) {
     Set<String> words = new LinkedHashSet<>();
     for (Reply<?> reply : replies) {
       reply.failure().ifPresent(failure -> words.add(failure.getMessage()));
-      reply
-          .value()
-          .filter(Round.class::isInstance)
-          .map(Round.class::cast)
-          .ifPresent(
-              round -> words.add(reply.provider() + " is at block " + round.block().number()));
+      if (reply.value().orElse(null) instanceof Round round) {
+        words.add(reply.provider() + " is at block " + round.block().number());
+      }
     }
     return new ChainException(
-        "no " + needed + " of the " + all + " providers agree on " + what + words(words), null);
+        "no " + needed + " of the " + all + " providers agree on " + what + words(words));
   }
 
   private static String words(Set<String> words) {

@@ -26,11 +26,7 @@ public final class Quantity {
 
   /** The number that {@code node} holds; empty where it is none. */
   public static Optional<BigInteger> find(JsonNode node) {
-    try {
-      return Optional.of(parse(node));
-    } catch (UnreadableException e) {
-      return Optional.empty();
-    }
+    return UnreadableException.ifReadable(() -> parse(node));
   }
 
   /** Writes a number. */

@@ -70,11 +70,11 @@ final class ReadBundle {
    * @return empty where {@code answer} is not that of a bundle of so many reads
    */
   static Optional<List<RpcResponse>> answers(RpcResponse answer, int count) {
-    if (!(answer instanceof RpcResponse.Result result) || !result.value().isString()) {
+    if (!answer.value().isString()) {
       return Optional.empty();
     }
     try {
-      ByteBuffer bytes = ByteBuffer.wrap(Hex.decode(result.value().asString("")));
+      ByteBuffer bytes = ByteBuffer.wrap(Hex.decode(answer.text()));
       if (bytes.get() != MARK) {
         return Optional.empty();
       }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.crypto.JsonMappers;
 import io.novakms.crypto.LenientJson;
+import io.novakms.registry.rpc.RpcResponse.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,9 +41,9 @@ final class RpcCodec {
   }
 
   /**
-   * The answers to the calls 1 to {@code count}, in their order; {@link
-   * RpcResponse.Failure#MISSING} where there is none. Of two answers to one call the first counts.
-   * A rate limit that names no call is the answer to every call that has no other.
+   * The answers to the calls 1 to {@code count}, in their order; {@link Failure#MISSING} where
+   * there is none. Of two answers to one call the first counts. A rate limit that names no call is
+   * the answer to every call that has no other.
    *
    * @throws MalformedException where {@code in} holds no answer to a batch
    * @throws IOException where {@code in} fails
@@ -56,26 +57,24 @@ final class RpcCodec {
       // side sent.
       throw new MalformedException("something that is not JSON");
     }
-    Optional<RpcResponse.Failure> limit = batch == null ? Optional.empty() : rateLimit(batch);
+    Optional<Failure> limit = rateLimit(batch);
     if (limit.isPresent()) {
       return Collections.nCopies(count, limit.get());
     }
-    if (batch != null && batch.path("error").isObject()) {
+    if (batch.path("error").isObject()) {
       throw new BatchRefusedException(
-          failure(batch.path("error")).describe()
-              + " to a batch of "
-              + count
-              + " calls (CHAIN_MAX_BATCH_CALLS limits the size of a batch)");
+          "%s to a batch of %s calls (CHAIN_MAX_BATCH_CALLS limits the size of a batch)"
+              .formatted(failure(batch.path("error")).describe(), count));
     }
-    if (batch == null || !batch.isArray()) {
+    if (!batch.isArray()) {
       throw new MalformedException("something that is not a JSON-RPC batch response");
     }
     RpcResponse[] answers = new RpcResponse[count];
-    RpcResponse otherwise = RpcResponse.Failure.MISSING;
+    Failure otherwise = Failure.MISSING;
     for (JsonNode answer : batch) {
       int place = (int) LenientJson.coerced(answer.path("id")) - 1;
       if (place < 0 || place >= count) {
-        otherwise = rateLimit(answer).map(RpcResponse.class::cast).orElse(otherwise);
+        otherwise = rateLimit(answer).orElse(otherwise);
       } else if (answers[place] == null) {
         answers[place] = answer(answer);
       }
@@ -85,7 +84,7 @@ final class RpcCodec {
   }
 
   /** Returns the rate limit or the exhausted quota that the body of a refusal reports. */
-  static Optional<RpcResponse.Failure> rateLimit(String body) {
+  static Optional<Failure> rateLimit(String body) {
     try {
       JsonNode json = JSON.readTree(body);
       return rateLimit(json.isArray() ? json.path(0) : json);
@@ -95,9 +94,9 @@ final class RpcCodec {
   }
 
   /** Infura also puts the bare error in the place of a response. */
-  private static Optional<RpcResponse.Failure> rateLimit(JsonNode answer) {
+  private static Optional<Failure> rateLimit(JsonNode answer) {
     JsonNode error = answer.path("error").isObject() ? answer.path("error") : answer;
-    return Optional.of(failure(error)).filter(RpcResponse.Failure::isRateLimit);
+    return Optional.of(failure(error)).filter(Failure::isRateLimit);
   }
 
   /**
@@ -111,8 +110,8 @@ final class RpcCodec {
     }
     try {
       List<RpcResponse> answers = read(new ByteArrayInputStream(body.getBytes(UTF_8)), count);
-      boolean errorsOnly = answers.stream().allMatch(RpcResponse.Failure.class::isInstance);
-      boolean any = answers.stream().anyMatch(answer -> answer != RpcResponse.Failure.MISSING);
+      boolean errorsOnly = answers.stream().allMatch(Failure.class::isInstance);
+      boolean any = answers.stream().anyMatch(answer -> answer != Failure.MISSING);
       return errorsOnly && any ? Optional.of(answers) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
@@ -126,15 +125,15 @@ final class RpcCodec {
     }
     JsonNode result = answer.get("result");
     return result == null
-        ? rateLimit(answer).orElse(RpcResponse.Failure.MISSING)
+        ? rateLimit(answer).orElse(Failure.MISSING)
         : new RpcResponse.Result(result);
   }
 
-  private static RpcResponse.Failure failure(JsonNode error) {
+  private static Failure failure(JsonNode error) {
     // Some nodes wrap the data of a revert once more.
     JsonNode data = error.path("data");
     String hex = data.isObject() ? LenientJson.text(data.path("data")) : LenientJson.text(data);
-    return new RpcResponse.Failure(
+    return new Failure(
         (int) LenientJson.coerced(error.path("code")),
         LenientJson.text(error.path("message")),
         hex);

@@ -5,9 +5,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** What the chain's node answered to one call. */
 public sealed interface RpcResponse {
+  /** Returns the result, or a missing node for any other response. */
+  default JsonNode value() {
+    return MissingNode.getInstance();
+  }
+
+  /** Returns the result as text; empty if there is none, or it is not a scalar. */
+  default String text() {
+    return value().asString("");
+  }
+
   /** A result, a JSON null included. */
   record Result(JsonNode value) implements RpcResponse {}
 

@@ -21,9 +21,9 @@ public interface RpcTransport extends AutoCloseable {
   }
 
   /**
-   * Posts {@code json}, and blocks until the answer's head is there.
+   * Posts {@code json}, and blocks until the answer is complete.
    *
-   * @return the body of a successful answer; reading it fails like this call
+   * @return the body of a successful answer
    * @throws RefusedException where the status is no success, or the body is over the limit
    * @throws UnreachableException where the provider can't be reached
    * @throws java.io.InterruptedIOException where there is no complete answer in time

@@ -1,5 +1,8 @@
 package io.novakms.registry.rpc;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /**
  * An answer is missing, or is not what it should be. The message says which in words that are safe
  * to be passed on.
@@ -23,6 +26,15 @@ public final class UnreadableException extends RuntimeException {
   /** The answer is malformed, and stays so until the chain changes. */
   public static UnreadableException malformed(String message) {
     return new UnreadableException(message, false);
+  }
+
+  /** Returns what {@code decoding} gives; empty if an answer is missing or malformed. */
+  public static <T> Optional<T> ifReadable(Supplier<T> decoding) {
+    try {
+      return Optional.of(decoding.get());
+    } catch (UnreadableException e) {
+      return Optional.empty();
+    }
   }
 
   /** The same, told of a {@code part} of something. */

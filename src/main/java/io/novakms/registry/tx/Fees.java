@@ -2,9 +2,11 @@ package io.novakms.registry.tx;
 
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -40,7 +42,7 @@ public record Fees(BigInteger priority, BigInteger max) {
    * @param history the result of {@link #HISTORY}
    * @throws UnreadableException where it has no base fee that can be read
    */
-  public static Fees market(JsonNode history) {
+  static Fees market(JsonNode history) {
     JsonNode baseFees = history.path("baseFeePerGas");
     if (!baseFees.isArray() || baseFees.isEmpty()) {
       throw UnreadableException.malformed("they show no base fee (EIP-1559)");
@@ -63,12 +65,25 @@ public record Fees(BigInteger priority, BigInteger max) {
    * @param suggested the result of {@code eth_maxPriorityFeePerGas}, where there is one
    * @throws UnreadableException where the block has no base fee: the chain is older than EIP-1559
    */
-  public static Fees market(JsonNode block, Optional<BigInteger> suggested) {
+  static Fees market(JsonNode block, Optional<BigInteger> suggested) {
     JsonNode base = block.path("baseFeePerGas");
     if (base.isMissingNode() || base.isNull()) {
       throw UnreadableException.malformed("they show no base fee (EIP-1559)");
     }
     return above(Quantity.parse(base), suggested.orElse(BLIND_PRIORITY).max(LEAST_PRIORITY));
+  }
+
+  /**
+   * Returns the fees by a provider's {@code history} and {@code tip}, or by its {@code newest}
+   * block if the history is missing or can't be read.
+   *
+   * @throws UnreadableException if that block has no base fee either
+   */
+  public static Fees market(RpcResponse history, RpcResponse tip, Supplier<JsonNode> newest) {
+    Optional<BigInteger> suggested = Quantity.find(tip.value());
+    return UnreadableException.ifReadable(() -> market(history.value()))
+        .map(fees -> fees.withTip(suggested.orElse(BigInteger.ZERO)))
+        .orElseGet(() -> market(newest.get(), suggested));
   }
 
   private static Fees above(BigInteger base, BigInteger wanted) {

@@ -24,15 +24,14 @@ public final class GasLimit {
   /** Adds as much of the margin as fits into a block of {@code chain}. */
   public static BigInteger withinBlock(BigInteger estimate, PatientRpc chain) {
     BigInteger wanted = withMargin(estimate);
-    if (wanted.compareTo(LARGE) > 0
-        && chain.read(RpcCall.of("eth_getBlockByNumber", "latest", false))
-            instanceof RpcResponse.Result block) {
-      // Each block may lower the limit by 1/1024, so this lasts for 16 blocks.
-      return Quantity.find(block.value().path("gasLimit"))
-          .map(limit -> limit.subtract(limit.shiftRight(6)).min(wanted).max(estimate))
-          .orElse(wanted);
+    if (wanted.compareTo(LARGE) <= 0) {
+      return wanted;
     }
-    return wanted;
+    RpcResponse block = chain.read(RpcCall.of("eth_getBlockByNumber", "latest", false));
+    // Each block may lower the limit by 1/1024, so this lasts for 16 blocks.
+    return Quantity.find(block.value().path("gasLimit"))
+        .map(limit -> limit.subtract(limit.shiftRight(6)).min(wanted).max(estimate))
+        .orElse(wanted);
   }
 
   /** Returns the cause and its remedy, if the failure is due to a limit on gas or on its cost. */

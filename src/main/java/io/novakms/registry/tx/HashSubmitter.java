@@ -115,7 +115,7 @@ public final class HashSubmitter {
    * @throws ChainException if no provider tells the balance
    */
   public Optional<String> whyUnpayable(Wallet wallet) {
-    ChainException failure = new ChainException("no provider returned a balance", null);
+    ChainException failure = new ChainException("no provider returned a balance");
     for (JsonRpc provider : providers) {
       try {
         TransactionProbe probe =
@@ -203,14 +203,9 @@ public final class HashSubmitter {
 
   private TransactionProbe probe(
       JsonRpc provider, Wallet from, SecretHash hash, List<String> sent, String block) {
-    return TransactionProbe.take(
-        provider,
-        RetryDeadline.of(ticker, AGAIN),
-        from,
-        registry.address(),
-        registry.setMasterSecretHash(hash),
-        sent,
-        block);
+    RetryDeadline patience = RetryDeadline.of(ticker, AGAIN);
+    String data = registry.setMasterSecretHash(hash);
+    return TransactionProbe.take(provider, patience, from, registry.address(), data, sent, block);
   }
 
   /**
@@ -264,10 +259,6 @@ public final class HashSubmitter {
             "the transaction is mined; the chain shows the hash after CHAIN_CONFIRMATIONS blocks"));
   }
 
-  private Duration age() {
-    return Duration.ofNanos(ticker.nanos() - pending.since());
-  }
-
   private Submission start(TransactionProbe probe, SecretHash hash) {
     Optional<String> refusal = probe.refusal();
     if (refusal.isPresent()) {
@@ -289,7 +280,7 @@ public final class HashSubmitter {
       return waiting(
           "it is waiting to be mined, but the contract would now refuse it: " + refusal.get());
     }
-    Duration age = age();
+    Duration age = Duration.ofNanos(ticker.nanos() - pending.since());
     Optional<SentTransaction> newest = pending.newest();
     boolean setsAnother = newest.isPresent() && !newest.get().secretHash().equals(hash);
     if (isUnanswered
@@ -307,11 +298,9 @@ public final class HashSubmitter {
       return deliver(newest.get(), pending, pending);
     }
     return waiting(
-        "the transaction has been waiting to be mined for "
-            + age.toSeconds()
-            + " s; one with higher fees replaces it after "
-            + resubmitAfter.toSeconds()
-            + " s");
+        ("the transaction has been waiting to be mined for %s s; one with higher fees replaces it"
+                + " after %s s")
+            .formatted(age.toSeconds(), resubmitAfter.toSeconds()));
   }
 
   private Submission replace(TransactionProbe probe, SecretHash hash) {

@@ -6,6 +6,7 @@ import io.novakms.registry.rpc.ProviderLimitException;
 import io.novakms.registry.rpc.RateLimitRetry;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
+import io.novakms.registry.rpc.RpcResponse.Failure;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class PatientRpc {
   }
 
   private static boolean mayPass(RpcResponse answer) {
-    return answer instanceof RpcResponse.Failure failure
+    return answer instanceof Failure failure
         && (failure.isNoAnswer() || failure.isLagging() || failure.isBackendDown());
   }
 
@@ -65,11 +66,8 @@ public final class PatientRpc {
     long start = nanos();
     while (true) {
       // One request goes to one node, so the block number applies to the call after it.
-      List<RpcResponse> answers =
-          repeating(
-              () ->
-                  RateLimitRetry.ask(
-                      provider, List.of(RpcCall.of("eth_blockNumber"), call), MAX_LIMITED));
+      List<RpcCall> both = List.of(RpcCall.of("eth_blockNumber"), call);
+      List<RpcResponse> answers = repeating(() -> RateLimitRetry.ask(provider, both, MAX_LIMITED));
       if (mayPass(answers.get(0))) {
         return answers.get(0);
       }
@@ -79,7 +77,7 @@ public final class PatientRpc {
       }
       if (nanos() - start > MAX_LAG.toNanos()) {
         throw new ChainException(
-            provider.name() + " stays at block " + head + ", behind block " + minBlock, null);
+            provider.name() + " stays at block " + head + ", behind block " + minBlock);
       }
       pause();
     }
@@ -103,9 +101,7 @@ public final class PatientRpc {
     if (minBlock.signum() > 0) {
       RpcCall pinned = RpcCall.of(method, first, block());
       RpcResponse answer =
-          awaiting(
-              () -> read(pinned),
-              it -> it instanceof RpcResponse.Failure failure && failure.isLagging());
+          awaiting(() -> read(pinned), it -> it instanceof Failure failure && failure.isLagging());
       if (answer instanceof RpcResponse.Result) {
         return answer;
       }

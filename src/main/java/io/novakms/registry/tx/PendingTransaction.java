@@ -25,7 +25,6 @@ record PendingTransaction(
     long since,
     boolean delivered,
     boolean urgent) {
-
   /** Limits the receipts of a probe. The fees rise from their minimum to the cap in fewer steps. */
   private static final int MAX_SENT = 64;
 
@@ -45,7 +44,7 @@ record PendingTransaction(
     all.removeIf(earlier -> earlier.hash().equals(transaction.hash()));
     all.add(transaction);
     if (all.size() > MAX_SENT) {
-      all.remove(0);
+      all.removeFirst();
     }
     return new PendingTransaction(nonce, all, Optional.of(transaction.fees()), now, false, false);
   }
@@ -67,7 +66,7 @@ record PendingTransaction(
 
   /** The newest transaction; empty where it is not known. */
   Optional<SentTransaction> newest() {
-    return sent.isEmpty() ? Optional.empty() : Optional.of(sent.get(sent.size() - 1));
+    return sent.isEmpty() ? Optional.empty() : Optional.of(sent.getLast());
   }
 
   /** Returns whether one of the known transactions sets {@code hash}. */

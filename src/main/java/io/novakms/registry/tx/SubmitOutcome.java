@@ -65,8 +65,7 @@ public enum SubmitOutcome {
 
   public static SubmitOutcome of(RpcResponse answer) {
     if (!(answer instanceof RpcResponse.Failure failure)) {
-      boolean named = answer instanceof RpcResponse.Result result && result.value().isString();
-      return named ? ACCEPTED : UNKNOWN;
+      return answer.value().isString() ? ACCEPTED : UNKNOWN;
     }
     if (failure.isNoAnswer()) {
       return UNKNOWN;

@@ -85,7 +85,6 @@ record TransactionBroadcast(
   }
 
   private static ChainException refusal(JsonRpc provider, RpcResponse.Failure answer) {
-    return new ChainException(
-        provider.name() + " refused the transaction: " + answer.describe(), null);
+    return new ChainException(provider.name() + " refused the transaction: " + answer.describe());
   }
 }

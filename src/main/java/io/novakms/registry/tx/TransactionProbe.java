@@ -14,7 +14,6 @@ import io.novakms.registry.rpc.UnreadableException;
 import io.novakms.tee.UnsignedTransaction;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +29,8 @@ import tools.jackson.databind.JsonNode;
  * <p>Light clients such as Helios know neither the block {@code pending} nor {@code
  * eth_feeHistory}. What replaces them is asked for in the same request.
  */
-final class TransactionProbe {
+record TransactionProbe(
+    JsonRpc rpc, Wallet contract, String data, List<RpcResponse> answers, List<String> sent) {
   static final String NEWEST = "latest";
 
   /** More than the call takes by far; what is not used is not paid. */
@@ -46,23 +46,6 @@ final class TransactionProbe {
   private static final int BLOCK = 7;
   private static final int TIP = 8;
   private static final int FIRST_RECEIPT = 9;
-
-  private final JsonRpc rpc;
-  private final Wallet contract;
-  private final String data;
-  private final List<RpcResponse> answers;
-  private final Map<String, RpcResponse> receipts = new HashMap<>();
-
-  private TransactionProbe(
-      JsonRpc rpc, Wallet contract, String data, List<RpcResponse> answers, List<String> sent) {
-    this.rpc = rpc;
-    this.contract = contract;
-    this.data = data;
-    this.answers = answers;
-    for (int i = 0; i < sent.size(); i++) {
-      receipts.put(sent.get(i), answers.get(FIRST_RECEIPT + i));
-    }
-  }
 
   /**
    * Asks about a call of {@code contract} with {@code data} by {@code wallet}, and about the
@@ -109,8 +92,7 @@ final class TransactionProbe {
         return Optional.of(RevertReason.of(failure));
       }
     }
-    boolean simulated =
-        answers.get(SIMULATION) instanceof RpcResponse.Result done && done.value().isString();
+    boolean simulated = answers.get(SIMULATION).value().isString();
     if (!simulated && number(GAS).isEmpty() && !isUnpayable()) {
       rpc.quantity(answers.get(GAS));
     }
@@ -119,11 +101,9 @@ final class TransactionProbe {
 
   /** Returns the newest block's number in hex, or {@link #NEWEST} if the provider gave none. */
   String newestBlock() {
-    return answers.get(BLOCK) instanceof RpcResponse.Result block
-        ? Quantity.find(block.value().path("number"))
-            .map(number -> "0x" + number.toString(16))
-            .orElse(NEWEST)
-        : NEWEST;
+    return Quantity.find(answers.get(BLOCK).value().path("number"))
+        .map(number -> "0x" + number.toString(16))
+        .orElse(NEWEST);
   }
 
   /** Whether the node says that the wallet can't pay for the call. */
@@ -162,10 +142,9 @@ final class TransactionProbe {
    */
   Fees market() {
     try {
-      return Fees.market(rpc.result(answers.get(FEES)))
-          .withTip(number(TIP).orElse(BigInteger.ZERO));
-    } catch (UnreadableException | ChainException e) {
-      return marketWithoutHistory();
+      return Fees.market(answers.get(FEES), answers.get(TIP), () -> rpc.result(answers.get(BLOCK)));
+    } catch (UnreadableException e) {
+      throw new ChainException(rpc.name() + " gave fees that can't be read: " + e.getMessage(), e);
     }
   }
 
@@ -183,17 +162,7 @@ final class TransactionProbe {
     Optional<BigInteger> zero = Optional.of(BigInteger.ZERO);
     return offer().equals(Fees.NONE)
         && (balance().equals(zero) && nonce().signum() > 0
-            || rpc.call(RpcCall.of("eth_gasPrice")) instanceof RpcResponse.Result price
-                && Quantity.find(price.value()).equals(zero));
-  }
-
-  private Fees marketWithoutHistory() {
-    JsonNode block = rpc.result(answers.get(BLOCK));
-    try {
-      return Fees.market(block, number(TIP));
-    } catch (UnreadableException e) {
-      throw new ChainException(rpc.name() + " gave fees that can't be read: " + e.getMessage(), e);
-    }
+            || Quantity.find(rpc.call(RpcCall.of("eth_gasPrice")).value()).equals(zero));
   }
 
   /** The call as a transaction with {@code nonce}, which offers {@code fees}. */
@@ -209,12 +178,10 @@ final class TransactionProbe {
         Hex.decode(data));
   }
 
-  /** What became of the transaction {@code hash}. */
+  /** What became of the transaction {@code hash}, which must be among those {@link #sent}. */
   Fate fate(String hash) {
-    if (!(receipts.get(hash) instanceof RpcResponse.Result result)) {
-      return Fate.UNKNOWN;
-    }
-    return Quantity.find(result.value().path("status"))
+    JsonNode receipt = answers.get(FIRST_RECEIPT + sent.indexOf(hash)).value();
+    return Quantity.find(receipt.path("status"))
         .map(status -> status.signum() == 0 ? Fate.FAILED : Fate.SUCCEEDED)
         .orElse(Fate.UNKNOWN);
   }
@@ -230,8 +197,6 @@ final class TransactionProbe {
   }
 
   private Optional<BigInteger> number(int place) {
-    return answers.get(place) instanceof RpcResponse.Result result
-        ? Quantity.find(result.value())
-        : Optional.empty();
+    return Quantity.find(answers.get(place).value());
   }
 }
