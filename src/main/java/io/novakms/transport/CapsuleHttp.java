@@ -102,15 +102,11 @@ public final class CapsuleHttp implements CapsuleTransport {
 
   /** What each request to a path begins with. */
   private byte[] head(String line) {
-    int path = line.indexOf('/');
     String host = TypedUrl.host(base) + (TypedUrl.port(base) < 0 ? "" : ":" + TypedUrl.port(base));
-    String head =
-        line.substring(0, path)
-            + base.getRawPath()
-            + line.substring(path)
-            + " HTTP/1.1\r\nHost: "
-            + host
-            + "\r\nAccept: application/json, application/cbor\r\nAccept-Encoding: identity\r\n";
-    return head.getBytes(StandardCharsets.US_ASCII);
+    int path = line.indexOf('/');
+    String target = line.substring(0, path) + base.getRawPath() + line.substring(path);
+    String accept = "Accept: application/json, application/cbor\r\nAccept-Encoding: identity\r\n";
+    return (target + " HTTP/1.1\r\nHost: " + host + "\r\n" + accept)
+        .getBytes(StandardCharsets.US_ASCII);
   }
 }

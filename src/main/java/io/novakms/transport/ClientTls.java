@@ -59,15 +59,13 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
     Collection<X509Certificate> own = caCertificates.map(CertificateFile::read).orElse(List.of());
     try {
       Set<X509Certificate> all = new LinkedHashSet<>(ofJava());
-      for (X509TrustManager usual : trustingNamedStore()) {
-        Stream.of(usual.getAcceptedIssuers()).filter(isBundled.negate()).forEach(all::add);
-      }
+      Stream.of(ofNamedStore()).filter(isBundled.negate()).forEach(all::add);
       all.addAll(own);
       KeyStore authorities = KeyStores.empty();
       for (X509Certificate authority : all) {
         authorities.setCertificateEntry(Integer.toString(authorities.size()), authority);
       }
-      X509TrustManager trust = trusting(authorities).get(0);
+      X509TrustManager trust = trusting(authorities);
       SSLContext context = SSLContext.getInstance("TLS", "SunJSSE");
       context.init(null, new TrustManager[] {trust}, null);
       return new ClientTls(context.getSocketFactory(), trust);
@@ -76,51 +74,41 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
     }
   }
 
-  private static List<X509TrustManager> trusting(KeyStore authorities)
-      throws GeneralSecurityException {
+  private static X509TrustManager trusting(KeyStore authorities) throws GeneralSecurityException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX", "SunJSSE");
     factory.init(authorities);
-    return Stream.of(factory.getTrustManagers())
-        .filter(X509TrustManager.class::isInstance)
-        .map(X509TrustManager.class::cast)
-        .toList();
+    return (X509TrustManager) factory.getTrustManagers()[0];
   }
 
   /**
    * Opens {@code javax.net.ssl.trustStore} as the JDK does. The JDK would leave a file to the first
    * provider of its type, so it gets only the other kinds of store, such as a hardware token.
    */
-  private static List<X509TrustManager> trustingNamedStore()
-      throws GeneralSecurityException, IOException {
+  private static X509Certificate[] ofNamedStore() throws GeneralSecurityException, IOException {
     String type = System.getProperty(TRUST_STORE + "Type", KeyStore.getDefaultType());
     if (!FILE_TYPES.contains(type.toUpperCase(Locale.ROOT))
         || !System.getProperty(TRUST_STORE + "Provider", "").isEmpty()) {
-      return trusting(null);
+      return trusting(null).getAcceptedIssuers();
     }
     File file = new File(System.getProperty(TRUST_STORE, ""));
     if (!file.isFile() || !file.canRead()) {
-      return List.of();
+      return new X509Certificate[0];
     }
     String password = System.getProperty(TRUST_STORE + "Password", "");
-    return trusting(
-        KeyStores.read(
-            Files.readAllBytes(file.toPath()), password.isEmpty() ? null : password.toCharArray()));
+    char[] secret = password.isEmpty() ? null : password.toCharArray();
+    return trusting(KeyStores.read(Files.readAllBytes(file.toPath()), secret)).getAcceptedIssuers();
   }
 
   /** The authorities of the JDK that runs this node, those included that its operator imported. */
   private static Collection<X509Certificate> ofJava() {
     Path directory = Path.of(System.getProperty("java.home"), "lib", "security");
-    Optional<File> file =
-        JAVAS_OWN.stream()
-            .map(directory::resolve)
-            .filter(Files::isReadable)
-            .map(Path::toFile)
-            .findFirst();
+    Optional<Path> file =
+        JAVAS_OWN.stream().map(directory::resolve).filter(Files::isReadable).findFirst();
     if (file.isEmpty()) {
       return List.of();
     }
     try {
-      byte[] content = Files.readAllBytes(file.get().toPath());
+      byte[] content = Files.readAllBytes(file.get());
       Collection<X509Certificate> found = certificates(KeyStores.read(content, null));
       return found.isEmpty()
           ? certificates(KeyStores.read(content, USUAL_PASSWORD.toCharArray()))

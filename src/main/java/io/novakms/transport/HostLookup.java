@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -60,18 +61,10 @@ final class HostLookup {
 
   /** Threads of its own for look-ups, which may hang: they come and go as they are needed. */
   static ExecutorService threads() {
+    ThreadFactory daemons = Thread.ofPlatform().name("nova-kms-host-lookup").daemon().factory();
     ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "nova-kms-host-lookup");
-              thread.setDaemon(true);
-              return thread;
-            });
+            THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons);
     threads.allowCoreThreadTimeOut(true);
     return threads;
   }
@@ -94,14 +87,13 @@ final class HostLookup {
   List<InetAddress> addresses(String host) throws UnknownHostException {
     try {
       List<InetAddress> found = lookUp(host).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-      Optional<PeerException> objection =
-          found.stream().flatMap(address -> objection(address).stream()).findFirst();
-      if (objection.isPresent()) {
-        throw objection.get();
+      for (InetAddress address : found) {
+        Optional<PeerException> objection = objection(address);
+        if (objection.isPresent()) {
+          throw refused(objection.get());
+        }
       }
       return found;
-    } catch (PeerException e) {
-      throw refused(e);
     } catch (TimeoutException | RejectedExecutionException e) {
       throw refused(
           new PeerException(Fault.TIMED_OUT, "its host name could not be looked up in time", e));
@@ -118,21 +110,7 @@ final class HostLookup {
   private CompletableFuture<List<InetAddress>> lookUp(String host) {
     CompletableFuture<List<InetAddress>> mine = new CompletableFuture<>();
     CompletableFuture<List<InetAddress>> running = pending.putIfAbsent(host, mine);
-    if (running != null) {
-      return running;
-    }
-    CompletableFuture.supplyAsync(() -> resolve(host), executor)
-        .whenComplete(
-            (found, failure) -> {
-              // First, so that a caller who has seen the end of this one is not given it again.
-              pending.remove(host, mine);
-              if (failure == null) {
-                mine.complete(found);
-              } else {
-                mine.completeExceptionally(failure);
-              }
-            });
-    return mine;
+    return running != null ? running : mine.completeAsync(() -> resolve(host), executor);
   }
 
   private List<InetAddress> resolve(String host) {
@@ -140,6 +118,9 @@ final class HostLookup {
       return resolver.resolve(host);
     } catch (UnknownHostException e) {
       throw new CompletionException(e);
+    } finally {
+      // First, so that a caller who has seen the end of this look-up is not given it again.
+      pending.remove(host);
     }
   }
 
@@ -147,11 +128,8 @@ final class HostLookup {
     return policy
         .objection(address)
         .map(
-            why ->
-                PeerException.notAllowed(
-                    "its host resolves to "
-                        + why
-                        + ", which KMS_ALLOW_PRIVATE_PEERS does not allow"));
+            why -> "its host resolves to " + why + ", which KMS_ALLOW_PRIVATE_PEERS does not allow")
+        .map(PeerException::notAllowed);
   }
 
   private static UnknownHostException refused(PeerException why) {

@@ -7,12 +7,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import okhttp3.ConnectionPool;
 import okhttp3.Interceptor;
-import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
-import okhttp3.RequestBody;
 import okhttp3.Response;
-import okio.BufferedSink;
 
 /**
  * What every HTTP client of a node has in common: no redirect is followed, so that a request goes
@@ -45,34 +42,6 @@ final class HttpClients {
         .readTimeout(whole)
         .writeTimeout(whole)
         .callTimeout(whole);
-  }
-
-  /**
-   * A body that is sent once. OkHttp sends others again where a connection breaks or the server
-   * asks for it (408), and a copy carries a used nonce.
-   */
-  static RequestBody once(byte[] bytes, MediaType type) {
-    return new RequestBody() {
-      @Override
-      public MediaType contentType() {
-        return type;
-      }
-
-      @Override
-      public long contentLength() {
-        return bytes.length;
-      }
-
-      @Override
-      public void writeTo(BufferedSink sink) throws IOException {
-        sink.write(bytes);
-      }
-
-      @Override
-      public boolean isOneShot() {
-        return true;
-      }
-    };
   }
 
   /** OkHttp sends a request again by itself where a 503 says that it may come at once. */

@@ -58,20 +58,18 @@ final class HttpFailures {
     if (failure instanceof InterruptedIOException) {
       return new PeerException(Fault.TIMED_OUT, "it gave no answer in time", failure);
     }
-    if (isOrIsDueTo(failure, EOFException.class) || isOrIsDueTo(failure, SocketException.class)) {
+    if (isOrIsDueTo(failure, EOFException.class, SocketException.class)) {
       // In the middle of a handshake, too, Java has an SSLHandshakeException around it.
       return brokenOff(failure);
     }
-    if (isOrIsDueTo(failure, SSLHandshakeException.class)
-        || isOrIsDueTo(failure, SSLPeerUnverifiedException.class)) {
+    if (isOrIsDueTo(failure, SSLHandshakeException.class, SSLPeerUnverifiedException.class)) {
       return new PeerException(
           Fault.UNTRUSTED, "TLS with it failed: " + whyTlsFailed(failure), failure);
     }
     if (isOrIsDueTo(failure, SSLException.class)) {
       return new PeerException(Fault.UNREACHABLE, "it does not speak TLS", failure);
     }
-    if (isOrIsDueTo(failure, ProtocolException.class)
-        || isOrIsDueTo(failure, IllegalArgumentException.class)) {
+    if (isOrIsDueTo(failure, ProtocolException.class, IllegalArgumentException.class)) {
       return new PeerException(Fault.GARBLED, "its answer is not HTTP", failure);
     }
     return brokenOff(failure);
@@ -96,8 +94,7 @@ final class HttpFailures {
   /** Returns whether a proxy refused the host, or its certificate was rejected. */
   static boolean isLasting(IOException failure) {
     return (failure instanceof ProxyException refusal && refusal.isLasting())
-        || isOrIsDueTo(failure, CertificateException.class)
-        || isOrIsDueTo(failure, SSLPeerUnverifiedException.class);
+        || isOrIsDueTo(failure, CertificateException.class, SSLPeerUnverifiedException.class);
   }
 
   /** A connection that could not be made, or ended within an answer. */
@@ -119,14 +116,13 @@ final class HttpFailures {
 
   /** Whether the name server, or the network, is what can't be reached, and not the host. */
   private static boolean isWithoutNetwork(IOException failure) {
-    return isOrIsDueTo(failure, UnknownHostException.class)
-        || isOrIsDueTo(failure, NoRouteToHostException.class)
+    return isOrIsDueTo(failure, UnknownHostException.class, NoRouteToHostException.class)
         || causes(failure)
             .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("unreachable"));
   }
 
-  private static boolean isOrIsDueTo(Throwable failure, Class<? extends Throwable> type) {
-    return causes(failure).anyMatch(type::isInstance);
+  private static boolean isOrIsDueTo(Throwable failure, Class<?>... types) {
+    return Stream.of(types).anyMatch(type -> causes(failure).anyMatch(type::isInstance));
   }
 
   private static Stream<Throwable> causes(Throwable failure) {

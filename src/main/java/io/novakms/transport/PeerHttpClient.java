@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -30,6 +31,7 @@ import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okio.Buffer;
+import okio.Source;
 
 /**
  * Bounded HTTP to peers: every request ends by itself within its time, look-up, connection and body
@@ -53,14 +55,6 @@ public final class PeerHttpClient implements PeerHttp {
   private final ExecutorService lookupThreads;
   private final Scheduler scheduler;
 
-  private PeerHttpClient(
-      ProxiedClient client, HostLookup lookup, ExecutorService lookupThreads, Scheduler scheduler) {
-    this.client = client;
-    this.lookup = lookup;
-    this.lookupThreads = lookupThreads;
-    this.scheduler = scheduler;
-  }
-
   /**
    * Ready for requests.
    *
@@ -79,12 +73,8 @@ public final class PeerHttpClient implements PeerHttp {
   public static PeerHttpClient toLoopback(
       TrustedAuthorities tls, KmsConfig.Peers settings, Scheduler scheduler) {
     List<InetAddress> loopback = List.of(AddressBlock.parseAddress("127.0.0.1"));
-    return open(
-        new Outbound(Egress.DIRECT, tls),
-        settings,
-        new UrlPolicy(false, true),
-        _ -> loopback,
-        scheduler);
+    Outbound direct = new Outbound(Egress.DIRECT, tls);
+    return open(direct, settings, new UrlPolicy(false, true), _ -> loopback, scheduler);
   }
 
   private static PeerHttpClient open(
@@ -95,24 +85,32 @@ public final class PeerHttpClient implements PeerHttp {
       Scheduler scheduler) {
     ExecutorService threads = HostLookup.threads();
     HostLookup lookup = new HostLookup(policy, resolver, threads, settings.connectTimeout());
-    return open(outbound, settings, lookup, threads, scheduler, AT_ONCE);
+    return new PeerHttpClient(outbound, settings, lookup, threads, scheduler, AT_ONCE);
   }
 
-  static PeerHttpClient open(
+  PeerHttpClient(
       Outbound outbound,
       KmsConfig.Peers settings,
       HostLookup lookup,
       ExecutorService threads,
       Scheduler scheduler,
       int atOnce) {
-    Dispatcher dispatcher = new Dispatcher(requestThreads());
+    ThreadFactory daemons = Thread.ofPlatform().name("nova-kms-peer-http").daemon().factory();
+    // Bounded by the dispatcher: a request that ends starts the next one before its thread is free.
+    ExecutorService requests =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            daemons);
+    Dispatcher dispatcher = new Dispatcher(requests);
     dispatcher.setMaxRequests(atOnce);
     dispatcher.setMaxRequestsPerHost(atOnce);
-    OkHttpClient client =
-        HttpClients.builder(
-                settings.connectTimeout(),
-                settings.requestTimeout(),
-                new ConnectionPool(IDLE_CONNECTIONS, IDLE_SECONDS, TimeUnit.SECONDS))
+    ConnectionPool idle = new ConnectionPool(IDLE_CONNECTIONS, IDLE_SECONDS, TimeUnit.SECONDS);
+    OkHttpClient direct =
+        HttpClients.builder(settings.connectTimeout(), settings.requestTimeout(), idle)
             // Each call has its own limit. The wait for a response includes the time that a large
             // request needs to leave the socket's buffer.
             .readTimeout(Duration.ZERO)
@@ -124,28 +122,10 @@ public final class PeerHttpClient implements PeerHttp {
             .dns(lookup::addresses)
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust())
             .build();
-    return new PeerHttpClient(
-        new ProxiedClient(outbound.egress(), client, settings.connectTimeout()),
-        lookup,
-        threads,
-        scheduler);
-  }
-
-  /**
-   * Bounded by the dispatcher: a request that ends starts the next one before its thread is free.
-   */
-  private static ExecutorService requestThreads() {
-    return new ThreadPoolExecutor(
-        0,
-        Integer.MAX_VALUE,
-        IDLE_SECONDS,
-        TimeUnit.SECONDS,
-        new SynchronousQueue<>(),
-        task -> {
-          Thread thread = new Thread(task, "nova-kms-peer-http");
-          thread.setDaemon(true);
-          return thread;
-        });
+    this.client = new ProxiedClient(outbound.egress(), direct, settings.connectTimeout());
+    this.lookup = lookup;
+    this.lookupThreads = threads;
+    this.scheduler = scheduler;
   }
 
   @Override
@@ -171,9 +151,15 @@ public final class PeerHttpClient implements PeerHttp {
     }
     Call call = client.newCall(translated(request, moved));
     call.timeout().timeout(time.toNanos(), TimeUnit.NANOSECONDS);
-    Exchange exchange = new Exchange(call, limit, moved, client.whyNoWay(call.request()));
-    call.enqueue(exchange);
-    return exchange.answer;
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    answer.whenComplete(
+        (done, failure) -> {
+          if (failure != null) {
+            call.cancel();
+          }
+        });
+    call.enqueue(new Exchange(answer, limit, moved, client.whyNoWay(call.request())));
+    return answer;
   }
 
   private static okhttp3.Request translated(PeerHttp.Request request, LongConsumer moved) {
@@ -184,7 +170,7 @@ public final class PeerHttpClient implements PeerHttp {
     request.headers().forEach(translated::header);
     request
         .body()
-        .ifPresent(body -> translated.method(request.method(), new MeteredBody(body, moved)));
+        .ifPresent(body -> translated.method(request.method(), new OneShotBody(body, moved)));
     return translated.build();
   }
 
@@ -196,36 +182,22 @@ public final class PeerHttpClient implements PeerHttp {
   }
 
   /** One request under way. */
-  private static final class Exchange implements Callback {
-    private final Call call;
-    private final ToIntFunction<Head> limit;
-    private final LongConsumer moved;
-    private final Optional<String> noWay;
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
-
-    Exchange(Call call, ToIntFunction<Head> limit, LongConsumer moved, Optional<String> noWay) {
-      this.call = call;
-      this.limit = limit;
-      this.moved = moved;
-      this.noWay = noWay;
-      answer.whenComplete(
-          (done, failure) -> {
-            if (failure != null) {
-              call.cancel();
-            }
-          });
-    }
-
+  private record Exchange(
+      CompletableFuture<Answer> answer,
+      ToIntFunction<Head> limit,
+      LongConsumer moved,
+      Optional<String> noWay)
+      implements Callback {
     @Override
     public void onFailure(Call failed, IOException failure) {
       answer.completeExceptionally(HttpFailures.translate(failure, noWay));
     }
 
     @Override
-    public void onResponse(Call answered, Response response) {
+    public void onResponse(Call call, Response response) {
       Answer complete;
       try (response) {
-        complete = read(response);
+        complete = read(call, response);
       } catch (PeerException e) {
         answer.completeExceptionally(e.withStatus(response.code()));
         return;
@@ -240,20 +212,17 @@ public final class PeerHttpClient implements PeerHttp {
       answer.complete(complete);
     }
 
-    private Answer read(Response response) throws IOException {
+    private Answer read(Call call, Response response) throws IOException {
       try {
         Head head = new Head(response.code(), response.headers().toMultimap());
         int bytes = limit.applyAsInt(head);
         checkAnnounced(head, bytes);
         Buffer body = new Buffer();
-        BoundedSource source =
-            new BoundedSource(
-                response.body().source(),
-                bytes,
-                most -> {
-                  throw tooLarge(most);
-                });
-        for (long read = 0; read >= 0; read = source.read(body, Integer.MAX_VALUE)) {
+        Source source = response.body().source();
+        for (long read = 0; read >= 0; read = source.read(body, bytes + 1L - body.size())) {
+          if (body.size() > bytes) {
+            throw tooLarge(bytes);
+          }
           moved.accept(read);
         }
         return RoundTrip.addTo(new Answer(head, body.readByteArray()), response);
@@ -265,20 +234,17 @@ public final class PeerHttpClient implements PeerHttp {
     }
 
     private static void checkAnnounced(Head head, int limit) {
-      long bytes = head.header("content-length").map(Exchange::length).orElse(0L);
+      long bytes;
+      try {
+        bytes = Long.parseLong(head.header("content-length").orElse("0").strip());
+      } catch (NumberFormatException e) {
+        bytes = -1;
+      }
       if (bytes < 0) {
         throw new PeerException(Fault.GARBLED, "its response has an invalid length");
       }
       if (bytes > limit) {
         throw tooLarge(limit);
-      }
-    }
-
-    private static long length(String text) {
-      try {
-        return Long.parseLong(text.strip());
-      } catch (NumberFormatException e) {
-        return -1;
       }
     }
 

@@ -1,7 +1,6 @@
 package io.novakms.transport;
 
 import io.novakms.config.HttpProxy;
-import io.novakms.config.SensitiveText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -90,11 +89,7 @@ final class ProxySocket extends Socket {
     String name = to.getHostString();
     String host = (name.contains(":") ? "[" + name + "]" : name) + ":" + to.getPort();
     String authorization =
-        proxy
-            .authorization()
-            .map(SensitiveText::reveal)
-            .map(value -> "\r\nProxy-Authorization: " + value)
-            .orElse("");
+        proxy.authorization().map(it -> "\r\nProxy-Authorization: " + it.reveal()).orElse("");
     return ("CONNECT " + host + " HTTP/1.1\r\nHost: " + host + authorization + HEAD_END)
         .getBytes(StandardCharsets.ISO_8859_1);
   }

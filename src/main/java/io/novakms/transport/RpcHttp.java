@@ -17,13 +17,12 @@ import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.Credentials;
 import okhttp3.HttpUrl;
-import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import okhttp3.ResponseBody;
-import okio.Okio;
+import okio.Buffer;
+import okio.BufferedSource;
 
 /**
  * JSON-RPC over HTTP: a time-out for each request as a whole, a limit on the answer's size, no
@@ -31,7 +30,6 @@ import okio.Okio;
  * takes no other.
  */
 public final class RpcHttp implements RpcTransport {
-  private static final MediaType JSON = MediaType.get("application/json; charset=utf-8");
   private static final long MAX_REFUSAL_BYTES = 1 << 16;
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,18}");
   private static final int UNAVAILABLE = 503;
@@ -52,11 +50,9 @@ public final class RpcHttp implements RpcTransport {
   public RpcHttp(Outbound outbound, URI url, Duration timeout, long maxAnswerBytes) {
     // Less than the whole, so that a second address is tried, and a proxy's failure is reported.
     Duration connecting = timeout.multipliedBy(CONNECTING).dividedBy(WHOLE);
+    ConnectionPool idle = new ConnectionPool(IDLE_CONNECTIONS, IDLE_MINUTES, TimeUnit.MINUTES);
     OkHttpClient.Builder builder =
-        HttpClients.builder(
-                connecting,
-                timeout,
-                new ConnectionPool(IDLE_CONNECTIONS, IDLE_MINUTES, TimeUnit.MINUTES))
+        HttpClients.builder(connecting, timeout, idle)
             // While it races addresses, OkHttp turns an interrupt into an undeclared exception.
             .fastFallback(false)
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust());
@@ -66,6 +62,7 @@ public final class RpcHttp implements RpcTransport {
     }
     this.client = new ProxiedClient(outbound.egress(), builder.build(), connecting);
     this.template = new Request.Builder().url(HttpUrl.get(url.toString()));
+    template.header("Content-Type", "application/json; charset=utf-8");
     this.maxAnswerBytes = maxAnswerBytes;
     String userInfo = url.getUserInfo();
     if (userInfo != null) {
@@ -78,16 +75,23 @@ public final class RpcHttp implements RpcTransport {
 
   @Override
   public InputStream post(String json) throws IOException {
-    RequestBody body = HttpClients.once(json.getBytes(StandardCharsets.UTF_8), JSON);
+    RequestBody body = new OneShotBody(json.getBytes(StandardCharsets.UTF_8), _ -> {});
     Call call = client.newCall(template.build().newBuilder().post(body).build());
     Response response = execute(call);
-    ResponseBody answer = response.body();
     if (!response.isSuccessful()) {
       throw refusal(call, response);
     }
-    return Okio.buffer(
-            new BoundedSource(answer.source(), maxAnswerBytes, limit -> tooLong(call, limit)))
-        .inputStream();
+    try (response) {
+      BufferedSource answer = response.body().source();
+      if (answer.request(maxAnswerBytes + 1)) {
+        // To close the answer alone would mean to read the rest of it first.
+        call.cancel();
+        throw new RefusedException("an answer of more than " + maxAnswerBytes + " bytes");
+      }
+      Buffer whole = new Buffer();
+      answer.readAll(whole);
+      return whole.inputStream();
+    }
   }
 
   /** What {@code response}, which is no success, says: some providers explain each call there. */
@@ -139,11 +143,5 @@ public final class RpcHttp implements RpcTransport {
   @Override
   public void close() {
     client.close();
-  }
-
-  /** Cancels {@code call}: to close its answer alone would mean to read the rest of it first. */
-  private static IOException tooLong(Call call, long limit) {
-    call.cancel();
-    return new RefusedException("an answer of more than " + limit + " bytes");
   }
 }

@@ -367,7 +367,7 @@ class PeerHttpClientTest {
   private PeerHttp open(HostLookup.Resolver resolver, int atOnce) {
     ExecutorService threads = HostLookup.threads();
     HostLookup lookup = new HostLookup(new UrlPolicy(false, true), resolver, threads, PLENTY);
-    return PeerHttpClient.open(
+    return new PeerHttpClient(
         TestParts.outbound(Egress.DIRECT, Optional.empty()),
         settings(),
         lookup,

@@ -367,7 +367,7 @@ class ProxyTest {
           throw new UnknownHostException(host);
         };
     PeerHttp http =
-        PeerHttpClient.open(
+        new PeerHttpClient(
             TestParts.outbound(egress, Optional.of(authority.file())),
             new KmsConfig.Peers(PLENTY, true, Optional.empty(), connecting, WHOLE),
             new HostLookup(policy, resolver, lookupThreads, PLENTY),

@@ -63,7 +63,7 @@ class RoundTripTest {
             },
             threads,
             PLENTY);
-    return PeerHttpClient.open(
+    return new PeerHttpClient(
         TestParts.outbound(Egress.DIRECT, Optional.empty()),
         new KmsConfig.Peers(PLENTY, true, Optional.empty(), PLENTY, PLENTY),
         lookup,

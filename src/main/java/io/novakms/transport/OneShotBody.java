@@ -6,14 +6,18 @@ import okhttp3.MediaType;
 import okhttp3.RequestBody;
 import okio.BufferedSink;
 
-/** A request's body that reports each piece that the connection has taken. */
-final class MeteredBody extends RequestBody {
+/**
+ * A request's body that is sent once, and reports each piece that the connection has taken. OkHttp
+ * sends other bodies again if a connection breaks or the server asks for it (408), and a copy
+ * carries a used nonce.
+ */
+final class OneShotBody extends RequestBody {
   private static final int PIECE_BYTES = 16_384;
 
   private final byte[] bytes;
   private final LongConsumer written;
 
-  MeteredBody(byte[] bytes, LongConsumer written) {
+  OneShotBody(byte[] bytes, LongConsumer written) {
     this.bytes = bytes;
     this.written = written;
   }
@@ -22,6 +26,11 @@ final class MeteredBody extends RequestBody {
   public MediaType contentType() {
     // The request's own header names the type.
     return null;
+  }
+
+  @Override
+  public boolean isOneShot() {
+    return true;
   }
 
   @Override
