@@ -6,8 +6,7 @@ import io.novakms.model.Wallet;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -22,7 +21,7 @@ import java.util.function.Predicate;
  * at once. A clock that is off by more than the allowed skew is not corrected: such a node closes
  * its gate. Safe for use by many threads; reading takes no lock.
  */
-public final class ClusterClock extends Clock {
+public final class ClusterClock implements InstantSource {
   /** Two clocks that are off by this much in opposite directions still agree within a second. */
   private static final long TOLERANCE_MS = 250;
 
@@ -119,16 +118,6 @@ public final class ClusterClock extends Clock {
   @Override
   public Instant instant() {
     return Instant.ofEpochMilli(millis());
-  }
-
-  @Override
-  public ZoneId getZone() {
-    return ZoneOffset.UTC;
-  }
-
-  @Override
-  public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("the cluster's clock is always in UTC");
   }
 
   private long monotonicMs() {

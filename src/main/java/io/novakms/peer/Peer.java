@@ -34,11 +34,6 @@ public record Peer(
     }
   }
 
-  /** A peer of whose record all can be used. */
-  public Peer(Wallet wallet, TeePublicKey publicKey, URI url, Member member) {
-    this(wallet, Optional.of(publicKey), Optional.of(url), member, Optional.empty());
-  }
-
   /**
    * The key that envelopes to it are sealed for.
    *

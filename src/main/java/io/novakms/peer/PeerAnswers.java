@@ -12,26 +12,15 @@ import tools.jackson.databind.JsonNode;
 /**
  * Reads answers of {@code /sync}. What it returns, the peer's registered key sealed for this node;
  * and where the peer binds its answers, for this very request.
+ *
+ * @param envelopes opens answers
+ * @param kinds says which peers are known to bind their answers
  */
-final class PeerAnswers {
+record PeerAnswers(Envelopes envelopes, PeerKinds kinds) {
   private static final int FIRST_OF_SERVER = 500;
 
   /** Refusals that may come before a peer knows the caller: of its nonce, or its rate. */
   private static final Set<Integer> UNSEALED = Set.of(403, 429);
-
-  private final Envelopes envelopes;
-  private final PeerKinds kinds;
-
-  /**
-   * A reader.
-   *
-   * @param envelopes opens answers
-   * @param kinds says which peers are known to bind their answers
-   */
-  PeerAnswers(Envelopes envelopes, PeerKinds kinds) {
-    this.envelopes = envelopes;
-    this.kinds = kinds;
-  }
 
   /**
    * What {@code answer} holds, an object.
@@ -54,7 +43,7 @@ final class PeerAnswers {
     }
     // Both directions share a key, so a request of the peer would open here, too.
     if (binds || opened.has(Binding.FIELD) || opened.has("type")) {
-      requireBound(peer, opened, request, PeerHttp.Head.OK);
+      requireBound(opened, request, PeerHttp.Head.OK);
     }
     return opened;
   }
@@ -68,7 +57,7 @@ final class PeerAnswers {
     JsonNode error = PeerJson.error(answer.body());
     if (error.has("sealed")) {
       JsonNode opened = open(peer, error.path("sealed"));
-      requireBound(peer, opened, request, answer.status());
+      requireBound(opened, request, answer.status());
       return PeerException.refused(answer.status(), PeerJson.code(opened));
     }
     if (!mustSeal || UNSEALED.contains(answer.status()) || answer.status() >= FIRST_OF_SERVER) {
@@ -79,7 +68,7 @@ final class PeerAnswers {
         .withStatus(answer.status());
   }
 
-  private void requireBound(Peer peer, JsonNode opened, Signed request, int status) {
+  private void requireBound(JsonNode opened, Signed request, int status) {
     Binding expected = request.binding();
     JsonNode bound = opened.path(Binding.FIELD);
     if (!expected.isOfAnswerToPeer(bound, status)) {

@@ -14,6 +14,7 @@ import io.novakms.registry.VersionStatus;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class PeerCache {
   private volatile Held held;
 
   /** A membership, how old single records were by then, and when it was taken over. */
-  private record Held(PeerSet peers, Map<Wallet, Duration> ages, long nanos, boolean filled) {}
+  private record Held(PeerSet peers, Map<Wallet, Duration> ages, long nanos) {}
 
   /**
    * An empty cache.
@@ -68,7 +69,7 @@ public final class PeerCache {
     this.ticker = ticker;
     this.clock = clock;
     this.ttl = ttl;
-    this.held = new Held(PeerSet.NONE, Map.of(), 0, false);
+    this.held = new Held(PeerSet.NONE, Map.of(), 0);
   }
 
   /**
@@ -124,7 +125,7 @@ public final class PeerCache {
             Optional.of(clock.instant()));
     report("Not a peer", held.peers().rejected(), fresh.rejected());
     report("A member that cannot be contacted", held.peers().unusable(), fresh.unusable());
-    held = new Held(fresh, snapshot.ages(), ticker.nanos(), true);
+    held = new Held(fresh, snapshot.ages(), ticker.nanos());
     return fresh;
   }
 
@@ -145,7 +146,7 @@ public final class PeerCache {
   public Optional<Peer> byWallet(Wallet wallet) {
     Held now = held;
     long age = age(now);
-    if (!now.filled() || age > ttl.toNanos()) {
+    if (now.peers().block().isEmpty() || age > ttl.toNanos()) {
       throw new KmsException(
           KmsException.Kind.UNAVAILABLE,
           "the membership on the chain was not read recently, so no peer can be "
@@ -169,11 +170,8 @@ public final class PeerCache {
    * is suspended, and whoever was removed meanwhile must not be let in before the next tick.
    */
   private long age(Held held) {
-    Duration byWall =
-        held.peers()
-            .refreshedAt()
-            .map(at -> Duration.between(at, clock.instant()))
-            .orElse(Duration.ZERO);
+    Instant now = clock.instant();
+    Duration byWall = Duration.between(held.peers().refreshedAt().orElse(now), now);
     return Math.max(ticker.nanos() - held.nanos(), byWall.toNanos());
   }
 
@@ -194,10 +192,9 @@ public final class PeerCache {
     } catch (IllegalArgumentException e) {
       faults.add(urlFault(e));
     }
-    return faults.isEmpty()
-        ? new Peer(instance.wallet(), key.get(), address.get(), member)
-        : new Peer(
-            instance.wallet(), key, address, member, Optional.of(mend(String.join("; ", faults))));
+    Optional<String> fault =
+        faults.isEmpty() ? Optional.empty() : Optional.of(mend(String.join("; ", faults)));
+    return new Peer(instance.wallet(), key, address, member, fault);
   }
 
   /** A private address is no fault of the record, and a wrong key closes this node by itself. */

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -30,7 +31,6 @@ import tools.jackson.databind.node.ObjectNode;
  * not interpret bodies, and never sees a secret. Safe for use by many threads.
  */
 public final class PeerClient implements PeerTransport {
-
   private static final int MAX_STATUS_BYTES = 256 * 1024;
   private static final int MAX_NONCE_BYTES = 4 * 1024;
   private static final int MAX_ERROR_BYTES = 64 * 1024;
@@ -115,10 +115,8 @@ public final class PeerClient implements PeerTransport {
     }
     long asked = ticker.nanos();
     AsyncDeadline<PeerStatus> steps = new AsyncDeadline<>(scheduler);
-    PeerHttp.Request request = PeerHttp.Request.get(url(peer, "/status"));
     return steps.result(
-        steps
-            .step(() -> http.send(request, limits.requestTime(), head -> MAX_STATUS_BYTES))
+        get(steps, peer, "/status", MAX_STATUS_BYTES)
             .thenApply(answer -> status(peer, answer, asked)));
   }
 
@@ -154,10 +152,8 @@ public final class PeerClient implements PeerTransport {
     }
     String nonce = proof.unique();
     String statement = ProofOfPossession.removalMessage(nonce, block);
-    PeerHttp.Request request =
-        PeerHttp.Request.get(url(peer, "/identity?nonce=" + nonce + "&after_block=" + block));
-    return new AsyncDeadline<JsonNode>(scheduler)
-        .step(() -> http.send(request, limits.requestTime(), head -> MAX_STATUS_BYTES))
+    String path = "/identity?nonce=" + nonce + "&after_block=" + block;
+    return get(new AsyncDeadline<>(scheduler), peer, path, MAX_STATUS_BYTES)
         .thenApply(answer -> PeerJson.object(answer.okBody()).path("signature").asString(""))
         .thenApply(signature -> proof.isBy(peer.wallet(), statement, signature));
   }
@@ -212,6 +208,12 @@ public final class PeerClient implements PeerTransport {
     }
   }
 
+  private CompletableFuture<PeerHttp.Answer> get(
+      AsyncDeadline<?> steps, Peer peer, String path, int maxBytes) {
+    PeerHttp.Request request = PeerHttp.Request.get(url(peer, path));
+    return steps.step(() -> http.send(request, limits.requestTime(), head -> maxBytes));
+  }
+
   private static URI url(Peer peer, String path) {
     return URI.create(peer.url() + path);
   }
@@ -261,9 +263,7 @@ public final class PeerClient implements PeerTransport {
     }
 
     private CompletableFuture<JsonNode> withFreshNonce() {
-      PeerHttp.Request request = PeerHttp.Request.get(url(peer, "/nonce"));
-      return steps
-          .step(() -> http.send(request, limits.requestTime(), head -> MAX_NONCE_BYTES))
+      return get(steps, peer, "/nonce", MAX_NONCE_BYTES)
           .thenApply(PeerClient::nonce)
           .thenCompose(this::post);
     }
@@ -296,13 +296,8 @@ public final class PeerClient implements PeerTransport {
     private static ObjectNode bound(ObjectNode body, Signed signed) {
       ObjectNode bound = JsonNodeFactory.instance.objectNode();
       bound.setAll(body);
-      bound.set(
-          Binding.FIELD,
-          signed
-              .binding()
-              .ofPeerRequest(signed.at().toEpochMilli())
-              .put(ProtocolNumber.FIELD, ProtocolNumber.CURRENT));
-      return bound;
+      ObjectNode binding = signed.binding().ofPeerRequest(signed.at().toEpochMilli());
+      return bound.set(Binding.FIELD, binding.put(ProtocolNumber.FIELD, ProtocolNumber.CURRENT));
     }
 
     private CompletableFuture<JsonNode> send(Prepared prepared) {
@@ -312,15 +307,11 @@ public final class PeerClient implements PeerTransport {
 
     private CompletableFuture<PeerHttp.Answer> carry(Prepared prepared) {
       Duration time = limits.requestTime();
+      Duration longest = time.plus(Transfers.MAX_EXTENSION);
+      ToIntFunction<PeerHttp.Head> limit = head -> bytesToRead(head, prepared.signed());
       AsyncDeadline<PeerHttp.Answer> request = new AsyncDeadline<>(scheduler);
       return request.result(
-          request.step(
-              () ->
-                  http.send(
-                      prepared.request(),
-                      time.plus(Transfers.MAX_EXTENSION),
-                      head -> bytesToRead(head, prepared.signed()),
-                      transfer::moved)),
+          request.step(() -> http.send(prepared.request(), longest, limit, transfer::moved)),
           () -> time.plus(transfer.earned()),
           () -> new PeerException(Fault.TIMED_OUT, "it gave no complete answer in time"));
     }

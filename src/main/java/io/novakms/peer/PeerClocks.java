@@ -80,16 +80,17 @@ public final class PeerClocks {
    */
   void note(Wallet peer, Optional<String> date, long asked) {
     long now = ticker.nanos();
-    if (now - asked > SLOW.toNanos()) {
+    if (date.isEmpty() || now - asked > SLOW.toNanos()) {
       return;
     }
-    date.flatMap(PeerClocks::parsed)
-        .ifPresent(
-            reported ->
-                latest.put(
-                    peer,
-                    new ReportedTime(
-                        reported.toEpochMilli() + HALF_A_SECOND_MS, asked + (now - asked) / 2)));
+    try {
+      Instant reported =
+          ZonedDateTime.parse(date.get(), DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+      long epochMs = reported.toEpochMilli() + HALF_A_SECOND_MS;
+      latest.put(peer, new ReportedTime(epochMs, asked + (now - asked) / 2));
+    } catch (DateTimeParseException e) {
+      // The peer's time stays as it was known.
+    }
   }
 
   /**
@@ -111,19 +112,8 @@ public final class PeerClocks {
     times.keySet().removeIf(wallet -> peers.peer(wallet).isEmpty());
     return times.values().stream()
         .filter(reported -> now - reported.nanos() <= maxAge.toNanos())
-        .map(
-            reported ->
-                Duration.ofMillis(
-                    nowMs - reported.epochMs() - (now - reported.nanos()) / NANOS_PER_MS))
+        .map(reported -> nowMs - reported.epochMs() - (now - reported.nanos()) / NANOS_PER_MS)
+        .map(Duration::ofMillis)
         .toList();
-  }
-
-  private static Optional<Instant> parsed(String date) {
-    try {
-      return Optional.of(
-          ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
   }
 }

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The informational part of a peer's {@code GET /status}, for operators. Three decisions depend on
@@ -58,24 +58,7 @@ public record PeerDetails(
   public static final int MAX_SEEN = 256;
 
   /** Nothing is known, so nothing speaks against counting the member. */
-  public static final PeerDetails NONE =
-      new PeerDetails(
-          Optional.empty(),
-          Optional.empty(),
-          OptionalLong.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          OptionalLong.empty(),
-          false,
-          Optional.empty(),
-          false,
-          OptionalLong.empty(),
-          false,
-          false,
-          false,
-          false,
-          Optional.empty(),
-          EnumSet.allOf(Service.class));
+  public static final PeerDetails NONE = of(MissingNode.getInstance());
 
   /** Takes a copy that can't change. */
   public PeerDetails {
@@ -92,9 +75,7 @@ public record PeerDetails(
         PeerStatus.word(node.path("version")),
         number(status.path("chain").path("block")),
         seen.isArray() ? Optional.of(wallets(seen)) : Optional.empty(),
-        Optional.of(node.path("vouches"))
-            .filter(JsonNode::isBoolean)
-            .map(value -> value.booleanValue(false)),
+        node.path("vouches").booleanValueOpt(),
         number(status.path("data_store").path("total_keys")),
         node.path("takes_writes").asBoolean(false),
         image(node.path("attestation").path("measurement")),
@@ -133,10 +114,7 @@ public record PeerDetails(
 
   private static Optional<Measurement> image(JsonNode text) {
     try {
-      return Optional.of(text)
-          .filter(JsonNode::isString)
-          .map(value -> value.stringValue(null))
-          .map(Measurement::parse);
+      return Optional.ofNullable(text.stringValue(null)).map(Measurement::parse);
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -149,7 +127,7 @@ public record PeerDetails(
   }
 
   private static Set<Wallet> wallets(JsonNode list) {
-    return StreamSupport.stream(list.spliterator(), false)
+    return list.valueStream()
         .limit(MAX_SEEN)
         .flatMap(entry -> PeerStatus.wallet(entry.asString("")).stream())
         .collect(Collectors.toUnmodifiableSet());

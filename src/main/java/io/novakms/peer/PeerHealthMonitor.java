@@ -106,13 +106,13 @@ public final class PeerHealthMonitor {
     wanted = peers;
     entries.values().removeIf(entry -> !isWanted(entry.peer()));
     waiting.clear();
-    awaited.entrySet().removeIf(gone -> peers.peer(gone.getKey()).isEmpty() && end(gone));
+    awaited
+        .entrySet()
+        .removeIf(gone -> peers.peer(gone.getKey()).isEmpty() && gone.getValue().complete(null));
     // The peer with the oldest result comes first, so that slow peers starve no other.
     peers.peers().stream()
-        .filter(
-            peer ->
-                !underWay.contains(peer.wallet())
-                    && (isDue(peer) || awaited.containsKey(peer.wallet())))
+        .filter(peer -> !underWay.contains(peer.wallet()))
+        .filter(peer -> isDue(peer) || awaited.containsKey(peer.wallet()))
         .sorted(Comparator.comparingLong(this::ageNanos).reversed())
         .forEach(waiting::add);
     startSome();
@@ -181,10 +181,6 @@ public final class PeerHealthMonitor {
     return transport.kind(entry.peer()).counts() ? entry.result() : entry.withheld();
   }
 
-  private static boolean end(Map.Entry<Wallet, CompletableFuture<Void>> gone) {
-    return gone.getValue().complete(null);
-  }
-
   private long ageNanos(Peer peer) {
     Entry entry = entries.get(peer.wallet());
     return entry == null ? Long.MAX_VALUE : ticker.nanos() - entry.nanos();
@@ -199,12 +195,10 @@ public final class PeerHealthMonitor {
     if (entry == null) {
       return true;
     }
+    Optional<PeerStatus> status = entry.result().status();
     boolean vague =
-        entry
-            .result()
-            .status()
-            .filter(reported -> reported.bootEpoch().isEmpty() || !transport.kind(peer).counts())
-            .isPresent();
+        status.isPresent()
+            && (status.get().bootEpoch().isEmpty() || !transport.kind(peer).counts());
     Duration lifetime = vague ? LOOK : ttl;
     return ticker.nanos() - entry.nanos() >= Math.min(lifetime.toNanos(), ttl.toNanos());
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The membership at one block: immutable, so that a reader sees one consistent state.
@@ -122,12 +123,9 @@ public record PeerSet(
 
   /** Returns this node's position among the members, from 0 to 1, by which they can take turns. */
   public double phase() {
-    long before =
-        self().stream()
-            .flatMap(
-                own ->
-                    wallets().stream().filter(peer -> peer.compareTo(own.instance().wallet()) < 0))
-            .count();
-    return before / (wallets().size() + 1.0);
+    Set<Wallet> others = wallets();
+    int before =
+        self.map(own -> new TreeSet<>(others).headSet(own.instance().wallet()).size()).orElse(0);
+    return before / (others.size() + 1.0);
   }
 }

@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -102,12 +101,9 @@ public record PeerStatus(
 
   /** Returns whether the peer says that it is closed because its data was lost, drained or not. */
   public boolean awaitsLostData() {
+    Optional<Reason> reason = details.reason().flatMap(Reason::of);
     return !servesPeers
-        && details
-            .reason()
-            .flatMap(Reason::of)
-            .filter(reason -> reason.isLossOfData() || reason == Reason.DRAINED)
-            .isPresent();
+        && reason.filter(why -> why.isLossOfData() || why == Reason.DRAINED).isPresent();
   }
 
   /** Returns a copy with {@code time} as its round trip. */
@@ -127,7 +123,7 @@ public record PeerStatus(
 
   /** Returns the well-formed names in a list of extensions. */
   private static List<String> names(JsonNode list) {
-    return StreamSupport.stream(list.spliterator(), false)
+    return list.valueStream()
         .flatMap(name -> word(name).stream())
         .limit(MAX_PROTOCOL_NAMES)
         .toList();

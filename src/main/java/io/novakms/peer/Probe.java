@@ -21,7 +21,6 @@ public record Probe(
     Instant checkedAt,
     Optional<PeerStatus> status,
     Optional<Failure> failure) {
-
   /** The {@link PeerException} of a probe, without its stack trace. */
   public record Failure(PeerException.Fault fault, String why) {}
 
@@ -40,14 +39,9 @@ public record Probe(
   }
 
   Probe withoutStatus() {
-    return status.isEmpty()
-        ? this
-        : new Probe(
-            httpCode,
-            took,
-            checkedAt,
-            Optional.empty(),
-            Optional.of(new Failure(PeerException.Fault.UNTRUSTED, "it does not count yet")));
+    Optional<Failure> why =
+        Optional.of(new Failure(PeerException.Fault.UNTRUSTED, "it does not count yet"));
+    return status.isEmpty() ? this : new Probe(httpCode, took, checkedAt, Optional.empty(), why);
   }
 
   Probe withRoundTrip(Duration time) {

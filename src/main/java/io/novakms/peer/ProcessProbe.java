@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the request has a {@code challenge}: its process id, and an HMAC of wallet, challenge and id
  * under the sync key. No front can forge or replay that. Thread-safe.
  */
-public final class ProcessProbe {
+public record ProcessProbe(PeerHttp http, RandomGenerator random, Duration requestTime) {
   /** The form of a challenge, and of a process id. */
   public static final Pattern TOKEN = Pattern.compile("[0-9a-f]{32}");
 
@@ -29,10 +29,6 @@ public final class ProcessProbe {
   private static final int TOKEN_BYTES = 16;
   private static final Set<Integer> BUSY = Set.of(429, 503);
   private static final int MAX_STATUS_BYTES = 256 * 1024;
-
-  private final PeerHttp http;
-  private final RandomGenerator random;
-  private final Duration requestTime;
 
   /**
    * The result of a probe.
@@ -51,13 +47,6 @@ public final class ProcessProbe {
     public boolean shows(String id) {
       return process.filter(id::equals).isPresent();
     }
-  }
-
-  /** Creates a probe whose requests take at most {@code requestTime}. */
-  public ProcessProbe(PeerHttp http, RandomGenerator random, Duration requestTime) {
-    this.http = http;
-    this.random = random;
-    this.requestTime = requestTime;
   }
 
   /** Returns a random {@link #TOKEN}. */

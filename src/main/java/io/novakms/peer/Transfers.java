@@ -42,7 +42,7 @@ public final class Transfers {
   /** Returns the time that moving {@code bytes} adds to a time limit. */
   public static Duration extension(long bytes) {
     long max = MAX_EXTENSION.toSeconds() * MIN_BYTES_PER_SECOND;
-    long earning = Math.min(max, Math.max(0, bytes - BULK_BYTES));
+    long earning = Math.clamp(bytes - BULK_BYTES, 0, max);
     return Duration.ofMillis(1000 * earning / MIN_BYTES_PER_SECOND);
   }
 

@@ -21,6 +21,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -54,8 +55,9 @@ final class StorageGraph {
         node.files.hasDirectory()
             ? DurableLog.closed(node.scheduler, node.files::stall)
             : DurableLog.none(node.scheduler);
+    Clock stamps = agreed.withZone(ZoneOffset.UTC);
     this.store =
-        new DataStore(node.tee::wallet, limits, agreed, forgetting, node.world.random(), log);
+        new DataStore(node.tee::wallet, limits, stamps, forgetting, node.world.random(), log);
     node.settings.onChange(
         now -> store.setQuotas(now.store().maxAppBytes(), now.apps().storageExceptions()));
     this.incarnations =

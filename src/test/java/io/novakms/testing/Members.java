@@ -71,7 +71,12 @@ public final class Members {
 
   /** A peer over {@link #member(Wallet, TeePublicKey, String)}. */
   public static Peer peer(Wallet wallet, TeePublicKey key, String url) {
-    return new Peer(wallet, key, URI.create(url), member(wallet, key, url));
+    return new Peer(
+        wallet,
+        Optional.of(key),
+        Optional.of(URI.create(url)),
+        member(wallet, key, url),
+        Optional.empty());
   }
 
   /** What a node knows of its cluster where it has these {@code peers}, in this order. */

@@ -35,6 +35,6 @@ public final class RegisteredAnew {
             was.status(),
             was.registeredAt());
     Member member = new Member(instance, before.member().versionStatus());
-    return new Peer(before.wallet(), before.publicKey(), before.url(), member);
+    return new Peer(before.wallet(), before.key(), before.address(), member, before.fault());
   }
 }
