@@ -15,13 +15,8 @@ import java.util.Optional;
 record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked) {
   /** Describes an app so that its owner recognizes it. */
   static String describe(AppId app, AppListing listing) {
-    return "app "
-        + app
-        + " ('"
-        + Terminal.shown(listing.metadata())
-        + "', of "
-        + listing.owner()
-        + ")";
+    return "app %s ('%s', of %s)"
+        .formatted(app, Terminal.shown(listing.metadata()), listing.owner());
   }
 
   static String change(AppId app, AppListing listing) {
@@ -43,11 +38,8 @@ record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked)
     owner.result().put("kms_app_id", app.value());
     Optional<Path> file = settingsFile.filter(Presence::mayBeFile);
     file.ifPresent(path -> ClusterSettings.addApp(path, app));
-    owner.line(
-        "done",
-        "KMS_APP_ID="
-            + app
-            + file.map(path -> " is in " + path).orElse(" belongs in the settings"));
+    String place = file.map(path -> " is in " + path).orElse(" belongs in the settings");
+    owner.line("done", "KMS_APP_ID=" + app + place);
   }
 
   /** Returns whether the transaction was sent, and not only printed. */
@@ -55,13 +47,9 @@ record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked)
     AppListing listing = contracts.listing(app);
     if (!listing.dappContract().equals(kms) && !acceptsUnlinked) {
       throw new ToolException(
-          "The contract of "
-              + describe(app, listing)
-              + " is "
-              + listing.dappContract()
-              + ", not this KMSRegistry, "
-              + kms
-              + ". Check the id. If it is correct, add --unlinked. Nothing was sent");
+          ("The contract of %s is %s, not this KMSRegistry, %s. Check the id. If it is correct,"
+                  + " add --unlinked. Nothing was sent")
+              .formatted(describe(app, listing), listing.dappContract(), kms));
     }
     owner.requireIs(contracts.owner(kms), kms);
     Change change = Change.call(change(app, listing), kms, OwnerCalls.setKmsAppId(app));

@@ -7,35 +7,27 @@ import io.novakms.registrar.AppExport.App;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.tool.AppEntry;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 
 /**
  * {@code import}: gives a registry the apps and versions of an export, under the same ids. The
  * chain is its only record of progress, so repeating the command continues it.
  */
-final class AppImport {
-  private final Owner owner;
-  private final Optional<AppId> formerKmsApp;
-  private final AppExport export;
-  private final Wallet registry;
-  private final OwnedContracts contracts;
-
-  AppImport(Owner owner, ClusterSettings cluster, AppExport export, Optional<AppId> formerKmsApp) {
-    this.owner = owner;
-    this.formerKmsApp = formerKmsApp;
-    this.export = export;
-    this.registry = cluster.appRegistry();
-    this.contracts = owner.contracts(registry, cluster.kmsRegistry());
-  }
-
+record AppImport(
+    Owner owner,
+    Wallet registry,
+    OwnedContracts contracts,
+    AppExport export,
+    Optional<AppId> formerKmsApp) {
   void run(boolean isDryRun) {
     if (contracts.isPlatform()) {
       throw refusal("The Nova platform's registry assigns its own ids. Deploy your own registry");
@@ -125,16 +117,15 @@ final class AppImport {
 
   private void warnAboutAddresses(AppId kms, Map<Integer, App> wanted) {
     Wallet registryOwner = contracts.owner(registry);
-    wanted.values().stream()
-        .map(app -> app.listing().owner())
-        .distinct()
-        .filter(wallet -> !wallet.equals(registryOwner) && !wallet.equals(Wallet.NOBODY))
-        .forEach(
-            wallet ->
-                owner.warn(
-                    wallet
-                        + " owns apps in the file, and may set their secrets. If it should not,"
-                        + " replace it in the file first"));
+    Set<Wallet> others = new LinkedHashSet<>();
+    wanted.values().forEach(app -> others.add(app.listing().owner()));
+    others.removeAll(List.of(registryOwner, Wallet.NOBODY));
+    for (Wallet wallet : others) {
+      owner.warn(
+          wallet
+              + " owns apps in the file, and may set their secrets. If it should not,"
+              + " replace it in the file first");
+    }
     wanted.forEach(
         (id, app) -> {
           if (!AppId.of(id).equals(kms) && !app.listing().dappContract().equals(Wallet.NOBODY)) {
@@ -147,21 +138,17 @@ final class AppImport {
     try {
       plan.changes().forEach(owner::send);
     } catch (KmsException e) {
-      throw new KmsException(
-          e.kind(), e.getMessage() + ". Run the same command again to continue", e);
+      throw Owner.resumable(e);
     }
   }
 
   private static void requireMatch(ImportPlan rest) {
-    Optional<String> difference =
-        Stream.concat(
-                rest.conflicts().stream(),
-                rest.changes().stream().map(change -> "it remains to " + change.what()))
-            .findFirst();
-    if (difference.isPresent()) {
+    List<String> differences = new ArrayList<>(rest.conflicts());
+    rest.changes().forEach(change -> differences.add("it remains to " + change.what()));
+    if (!differences.isEmpty()) {
       throw new ToolException(
           "The registry differs from the file after the import: "
-              + difference.get()
+              + differences.getFirst()
               + ". Register no instance until the same command succeeds");
     }
   }

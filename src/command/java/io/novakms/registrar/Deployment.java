@@ -10,7 +10,6 @@ import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,25 +20,16 @@ import java.util.Optional;
  * Deploys both contracts, with the KMS as the first app, or only {@code KMSRegistry} beside an
  * existing registry. Running it again continues an interrupted deployment.
  */
-final class Deployment {
+record Deployment(Owner owner, DeployOptions options) {
   /** The name of the KMS's app in a new registry. */
   static final String KMS = "nova-kms";
 
-  private final Owner owner;
-  private final List<URI> providers;
-  private final Path file;
-  private final Optional<Wallet> registry;
-  private final Optional<AppId> existingApp;
-  private final boolean acceptsUnlinked;
-
-  Deployment(Owner owner, DeployOptions options) {
-    this.owner = owner;
-    this.providers = options.providers();
-    this.file = options.settingsFile();
-    this.registry = options.appRegistry();
-    this.existingApp = options.app();
-    this.acceptsUnlinked = options.acceptsUnlinked();
-  }
+  private static final List<String> ALL_CHANGES =
+      List.of(
+          "put NovaAppRegistry on the chain: it lists the nodes and the apps",
+          "put KMSRegistry on the chain: it keeps the hash of the master secret",
+          "register the KMS as the first app",
+          "bind KMSRegistry to the KMS's app, permanently");
 
   /**
    * Deploys, and writes the settings file.
@@ -47,6 +37,7 @@ final class Deployment {
    * @throws ToolException if the file already exists, or the user does not agree
    */
   void run() {
+    Path file = options.settingsFile();
     if (Files.exists(file)) {
       throw new ToolException(
           file + " already exists and may name contracts that are in use; choose another file");
@@ -61,13 +52,14 @@ final class Deployment {
           file
               + " can't be examined, and may name contracts that are in use; check the disk, or choose another file");
     }
-    if (registry.isEmpty() && existingApp.filter(app -> !app.equals(AppId.of(1))).isPresent()) {
+    if (options.appRegistry().isEmpty()
+        && options.app().filter(app -> !app.equals(AppId.of(1))).isPresent()) {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
     DeploymentLog log = new DeploymentLog(file, plan());
     owner.requireUnpublishedKey(owner.account().wallet());
     owner.requireShanghai();
-    List<String> changes = registry.map(this::changesBeside).orElseGet(Deployment::allChanges);
+    List<String> changes = options.appRegistry().map(this::changesBeside).orElse(ALL_CHANGES);
     if (log.isResumed()) {
       owner.line("continuing", "an unfinished deployment; finished steps are not repeated");
     }
@@ -75,27 +67,15 @@ final class Deployment {
     try {
       deploy(log);
     } catch (KmsException e) {
-      throw new KmsException(
-          e.kind(), e.getMessage() + ". Run the same command again to continue", e);
+      throw Owner.resumable(e);
     }
     log.delete();
   }
 
   private String plan() {
-    return "chain "
-        + owner.chainId()
-        + ", account "
-        + owner.account().wallet()
-        + registry.map(address -> ", registry " + address).orElse("")
-        + existingApp.map(app -> ", app " + app).orElse("");
-  }
-
-  private static List<String> allChanges() {
-    return List.of(
-        "put NovaAppRegistry on the chain: it lists the nodes and the apps",
-        "put KMSRegistry on the chain: it keeps the hash of the master secret",
-        "register the KMS as the first app",
-        "bind KMSRegistry to the KMS's app, permanently");
+    return "chain %s, account %s".formatted(owner.chainId(), owner.account().wallet())
+        + options.appRegistry().map(address -> ", registry " + address).orElse("")
+        + options.app().map(app -> ", app " + app).orElse("");
   }
 
   private List<String> changesBeside(Wallet apps) {
@@ -103,10 +83,10 @@ final class Deployment {
     boolean isPlatform = contracts.isPlatform();
     List<String> changes = new ArrayList<>();
     changes.add("put KMSRegistry on the chain: it keeps the hash of the master secret");
-    if (existingApp.isPresent()) {
-      AppId app = existingApp.get();
+    if (options.app().isPresent()) {
+      AppId app = options.app().get();
       AppListing listing = contracts.listing(app);
-      if (isPlatform && !acceptsUnlinked) {
+      if (isPlatform && !options.acceptsUnlinked()) {
         throw new ToolException(
             "On the platform's registry, an app's dappContract is set only when the app is"
                 + " created. Deploy without --app, create the app with the new KMSRegistry as its"
@@ -122,17 +102,16 @@ final class Deployment {
   }
 
   private void deploy(DeploymentLog log) {
+    String appsCode = Contracts.NOVA_APP_REGISTRY.code();
     Wallet apps =
-        registry.orElseGet(
-            () -> create(log, Contracts.NOVA_APP_REGISTRY, Contracts.NOVA_APP_REGISTRY.code()));
-    Wallet kms =
-        create(
-            log,
-            Contracts.KMS_REGISTRY,
-            OwnerCalls.deployKmsRegistry(Contracts.KMS_REGISTRY.code(), apps));
-    Optional<AppId> app = registry.isEmpty() ? Optional.of(register(log, apps, kms)) : existingApp;
+        options.appRegistry().orElseGet(() -> create(log, Contracts.NOVA_APP_REGISTRY, appsCode));
+    String kmsCode = OwnerCalls.deployKmsRegistry(Contracts.KMS_REGISTRY.code(), apps);
+    Wallet kms = create(log, Contracts.KMS_REGISTRY, kmsCode);
+    Optional<AppId> app =
+        options.appRegistry().isEmpty() ? Optional.of(register(log, apps, kms)) : options.app();
     app.ifPresent(id -> step(log, "BIND", Change.call("its app", kms, OwnerCalls.setKmsAppId(id))));
-    ToolFiles.createForOwner(file, ClusterSettings.text(providers, apps, kms, app));
+    Path file = options.settingsFile();
+    ToolFiles.createForOwner(file, ClusterSettings.text(options.providers(), apps, kms, app));
     owner
         .result()
         .put("app_registry", apps.address())

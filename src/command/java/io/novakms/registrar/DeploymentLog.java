@@ -35,10 +35,9 @@ final class DeploymentLog {
     this.saved = Presence.mayBeFile(file) ? SettingsFile.read(file) : Map.of();
     if (!saved.isEmpty() && !plan.equals(saved.get(PLAN))) {
       throw new ToolException(
-          file
-              + " records an unfinished deployment for "
-              + saved.get(PLAN)
-              + ". Repeat that command to finish it, or delete the file to start again");
+          ("%s records an unfinished deployment for %s. Repeat that command to finish it, or"
+                  + " delete the file to start again")
+              .formatted(file, saved.get(PLAN)));
     }
   }
 

@@ -15,16 +15,10 @@ final class Descriptions {
   }
 
   static String of(Instance instance) {
-    return instance.id()
-        + " "
-        + instance.status()
-        + (instance.zkVerified() ? "" : ", not verified")
-        + ", version "
-        + instance.versionId()
-        + ", "
-        + instance.wallet()
-        + " "
-        + Terminal.shown(instance.url());
+    String status = instance.status() + (instance.zkVerified() ? "" : ", not verified");
+    String url = Terminal.shown(instance.url());
+    return "%s %s, version %s, %s %s"
+        .formatted(instance.id(), status, instance.versionId(), instance.wallet(), url);
   }
 
   static ObjectNode json(Instance instance) {

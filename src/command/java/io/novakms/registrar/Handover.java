@@ -1,6 +1,5 @@
 package io.novakms.registrar;
 
-import io.novakms.crypto.WalletKey;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -50,7 +49,8 @@ final class Handover {
   void accept() {
     List<Ownership> all = Ownership.read(contracts, cluster);
     Wallet receiver =
-        signer()
+        owner
+            .signer()
             .or(() -> all.stream().flatMap(one -> one.offeredTo().stream()).findFirst())
             .orElse(all.get(0).owner());
     List<Ownership> offered = only(all, one -> one.isOfferedTo(receiver));
@@ -70,7 +70,7 @@ final class Handover {
     List<Ownership> all = Ownership.read(contracts, cluster);
     List<Ownership> remaining = only(all, one -> !one.belongsTo(receiver));
     Optional<Wallet> former =
-        signer().or(() -> firstOwner(remaining)).filter(wallet -> !wallet.equals(receiver));
+        owner.signer().or(() -> firstOwner(remaining)).filter(wallet -> !wallet.equals(receiver));
     List<Ownership> own = only(remaining, one -> former.filter(one::belongsTo).isPresent());
     if (own.isEmpty() && remaining.size() == all.size()) {
       throw notTheOwner(all);
@@ -82,7 +82,7 @@ final class Handover {
   void cancel() {
     List<Ownership> all = Ownership.read(contracts, cluster);
     List<Ownership> offered = only(all, one -> one.offeredTo().isPresent());
-    Optional<Wallet> sender = signer().or(() -> firstOwner(offered));
+    Optional<Wallet> sender = owner.signer().or(() -> firstOwner(offered));
     List<Ownership> own = only(offered, one -> sender.filter(one::belongsTo).isPresent());
     if (own.isEmpty() && !offered.isEmpty()) {
       throw notTheOwner(all);
@@ -101,18 +101,15 @@ final class Handover {
       return;
     }
     if (!contracts.canMoveApps()) {
+      String remedy = String.join("\n", report.remedy());
       throw new ToolException(
-          "The owner of "
-              + subject
-              + " can't be changed here. Nothing was sent\n"
-              + String.join("\n", report.remedy()));
+          "The owner of " + subject + " can't be changed here. Nothing was sent\n" + remedy);
     }
     Wallet registry = cluster.appRegistry();
     owner.requireIs(contracts.owner(registry), registry);
     String data = OwnerCalls.transferApp(app, receiver);
-    if (owner
-        .change(Change.call("give " + subject + " to " + receiver, registry, data))
-        .isPresent()) {
+    Change change = Change.call("give " + subject + " to " + receiver, registry, data);
+    if (owner.change(change).isPresent()) {
       owner.result().put("owner", receiver.address());
       owner.line("done", "app " + app + " belongs to " + receiver + ". " + HandoverReport.DELAY);
       owner.line(
@@ -124,13 +121,8 @@ final class Handover {
     try {
       return owner.changeAll(some.stream().map(change).toList());
     } catch (KmsException e) {
-      throw new KmsException(
-          e.kind(), e.getMessage() + ". Run the same command again to continue", e);
+      throw Owner.resumable(e);
     }
-  }
-
-  private Optional<Wallet> signer() {
-    return owner.key().map(WalletKey::wallet);
   }
 
   private ToolException notTheOwner(List<Ownership> all) {

@@ -5,23 +5,20 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.Quantity;
-import io.novakms.registry.rpc.RpcCall;
-import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.Machine;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import io.novakms.wiring.World;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The owner's call of {@code resetMasterSecretHash()}, which commits a rotation. */
 public final class HashReset implements AutoCloseable {
   private final Owner owner;
-  private final PatientRpc rpc;
   private final Wallet contract;
   private final Wallet sender;
 
@@ -33,9 +30,6 @@ public final class HashReset implements AutoCloseable {
   public HashReset(Terminal terminal, OwnerOptions options, ClusterSettings cluster) {
     this.contract = cluster.kmsRegistry();
     this.owner = new Owner(terminal, options, cluster.providers(), CryptoProviders.available());
-    World world = Machine.world(options.authorities());
-    this.rpc =
-        new PatientRpc(Machine.provider(world, Machine.firstWorking(world, cluster.providers())));
     try {
       this.sender = owner.contracts(cluster.appRegistry(), contract).owner(contract);
       owner.requireIs(sender, contract);
@@ -71,7 +65,7 @@ public final class HashReset implements AutoCloseable {
 
   /** Returns whether a transaction of the owner waits to be mined. It may be an earlier reset. */
   public boolean isOwnerBusy() {
-    return nonceAt("pending").compareTo(nonceAt("latest")) > 0;
+    return owner.nonce(sender, "pending").compareTo(owner.nonce(sender, "latest")) > 0;
   }
 
   /**
@@ -93,20 +87,19 @@ public final class HashReset implements AutoCloseable {
       owner.saveBatch();
       return Optional.empty();
     }
-    BigInteger nonce = nonceAt("0x" + Long.toHexString(block));
+    BigInteger nonce = owner.nonce(sender, Quantity.of(block));
     owner.agree(List.of(change.what()));
-    var receipt =
-        owner.send(
-            change,
-            signed -> {
-              if (!nonceAt("latest").equals(nonce)) {
-                throw new ToolException(
-                    "Another transaction of the owner was mined meanwhile, and may have been a"
-                        + " reset. Nothing was sent. Run the command again");
-              }
-              lastCheck.run();
-            });
-    return Optional.of(Quantity.parse(receipt.json().path("blockNumber")).longValueExact());
+    Consumer<String> beforeSending =
+        _ -> {
+          if (!owner.nonce(sender, "latest").equals(nonce)) {
+            throw new ToolException(
+                "Another transaction of the owner was mined meanwhile, and may have been a reset."
+                    + " Nothing was sent. Run the command again");
+          }
+          lastCheck.run();
+        };
+    JsonNode receipt = owner.send(change, beforeSending).json();
+    return Optional.of(Quantity.parse(receipt.path("blockNumber")).longValueExact());
   }
 
   /** Returns the fields {@code transactions} or {@code unsigned}, as the registry commands do. */
@@ -114,13 +107,8 @@ public final class HashReset implements AutoCloseable {
     return owner.result();
   }
 
-  private BigInteger nonceAt(String block) {
-    return rpc.quantity(RpcCall.of("eth_getTransactionCount", sender.address(), block));
-  }
-
   @Override
   public void close() {
     owner.close();
-    rpc.provider().close();
   }
 }

@@ -117,11 +117,9 @@ final class ImportPlan {
       AppId app, List<VersionListing> present, NavigableMap<Integer, VersionListing> wanted) {
     int lastId = Math.max(present.size(), wanted.isEmpty() ? 0 : wanted.lastKey());
     for (int id = 1; id <= lastId; id++) {
-      VersionListing version =
-          wanted.getOrDefault(
-              id,
-              new VersionListing(
-                  BigInteger.valueOf(id), UNUSED, NO_MEASUREMENT, VersionStatus.REVOKED));
+      VersionListing unused =
+          new VersionListing(BigInteger.valueOf(id), UNUSED, NO_MEASUREMENT, VersionStatus.REVOKED);
+      VersionListing version = wanted.getOrDefault(id, unused);
       if (id > present.size()) {
         add(
             "enroll " + describe(app, version),
@@ -146,11 +144,8 @@ final class ImportPlan {
   }
 
   private void restrictVersion(AppId app, VersionStatus present, VersionListing wanted) {
-    restrict(
-        "version " + wanted.id() + " of app " + app,
-        present,
-        wanted.status(),
-        OwnerCalls.setVersionStatus(app, wanted.id(), wanted.status().ordinal()));
+    String data = OwnerCalls.setVersionStatus(app, wanted.id(), wanted.status().ordinal());
+    restrict("version " + wanted.id() + " of app " + app, present, wanted.status(), data);
   }
 
   /** A status only ever becomes stricter, so that an old export can't undo a revocation. */

@@ -73,14 +73,12 @@ record InstanceRegistration(
     String url = added.url().orElse(kept);
     if (active.isEmpty() && url.isEmpty() && app.equals(cluster.app()) && !options.isNode()) {
       throw new ToolException(
-          "App "
-              + app
-              + " is the KMS itself, so "
-              + added.wallet()
-              + " would be a member, and could fetch the master secret. Name another app, or a node's --url. Nothing was sent");
+          ("App %s is the KMS itself, so %s would be a member, and could fetch the master secret."
+                  + " Name another app, or a node's --url. Nothing was sent")
+              .formatted(app, added.wallet()));
     }
     if (active.isEmpty() || namesVersion() && !active.get().versionId().equals(version.id())) {
-      Change register = registration(app, version, added.identity(), url);
+      Change register = registration(app, version, added, url);
       return Optional.of(new Step(added.wallet(), url, active.map(this::stop), register));
     }
     Instance known = active.get();
@@ -106,21 +104,14 @@ record InstanceRegistration(
   private void checkRegistered(Instance known, AppRecord app, int wallets) {
     if (!known.appId().equals(app.id())) {
       throw new ToolException(
-          already(known)
-              + ", of app "
-              + known.appId()
-              + " and not of app "
-              + app.id()
-              + ". Check --app, or remove the wallet first");
+          "%s, of app %s and not of app %s. Check --app, or remove the wallet first"
+              .formatted(already(known), known.appId(), app.id()));
     }
     if (!namesVersion() && wallets == 1 && !options.acceptsRegistered()) {
       throw new ToolException(
-          already(known)
-              + ": update changes a node's URL and key, and register --version moves a wallet to"
-              + " another version. It is on version "
-              + known.versionId()
-              + ", and the newest is "
-              + app.latestVersionId());
+          ("%s: update changes a node's URL and key, and register --version moves a wallet to"
+                  + " another version. It is on version %s, and the newest is %s")
+              .formatted(already(known), known.versionId(), app.latestVersionId()));
     }
   }
 
@@ -149,21 +140,15 @@ record InstanceRegistration(
     return version;
   }
 
-  private Change registration(
-      AppId app, VersionListing version, NodeIdentity identity, String url) {
+  private Change registration(AppId app, VersionListing version, NewInstance added, String url) {
     // The registry's owner is recorded as the instance's operator.
     Wallet operator = contracts.owner(cluster.appRegistry());
+    String subject = added.wallet() + (url.isEmpty() ? "" : " at " + Terminal.shown(url));
     return Change.call(
-        "register "
-            + identity.wallet()
-            + (url.isEmpty() ? "" : " at " + Terminal.shown(url))
-            + " as an instance of app "
-            + app
-            + ", "
-            + Descriptions.of(version),
+        "register %s as an instance of app %s, %s"
+            .formatted(subject, app, Descriptions.of(version)),
         cluster.appRegistry(),
-        OwnerCalls.registerInstance(
-            app, version.id(), operator, url, identity.key(), identity.wallet()));
+        OwnerCalls.registerInstance(app, version.id(), operator, url, added.key(), added.wallet()));
   }
 
   private Change stop(Instance known) {

@@ -32,27 +32,19 @@ record MemberUrls(Owner owner, OwnedContracts contracts, boolean isForced) {
     Map<URI, Wallet> wanted = new HashMap<>();
     List<String> conflicts = new ArrayList<>();
     for (Wallet wallet : new TreeSet<>(urls.keySet())) {
-      Optional<URI> url = normalized(urls.get(wallet));
-      url.map(valid -> wanted.putIfAbsent(valid, wallet))
-          .ifPresent(
-              other ->
-                  conflicts.add(
-                      other
-                          + " and "
-                          + wallet
-                          + " both have "
-                          + url.get()
-                          + ". Give each node its own URL."));
+      URI url = normalized(urls.get(wallet)).orElse(null);
+      Wallet other = url == null ? null : wanted.putIfAbsent(url, wallet);
+      if (other != null) {
+        conflicts.add(
+            "%s and %s both have %s. Give each node its own URL.".formatted(other, wallet, url));
+      }
     }
     for (Instance other : contracts.activeInstances(contracts.app(app))) {
       Optional<URI> url = normalized(other.url()).filter(wanted::containsKey);
       if (url.isPresent() && !urls.containsKey(other.wallet()) && isMember(other)) {
         conflicts.add(
-            "Instance "
-                + other.id()
-                + " is already a member at "
-                + url.get()
-                + ". If its node was replaced, remove it first:");
+            "Instance %s is already a member at %s. If its node was replaced, remove it first:"
+                .formatted(other.id(), url.get()));
         conflicts.add("  nova-kms registry remove " + other.wallet());
       }
     }

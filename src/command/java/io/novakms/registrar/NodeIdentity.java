@@ -40,10 +40,8 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
    * @throws ToolException where it does not answer so
    */
   static NodeIdentity prove(
-      NodeClient node,
-      CryptoProviders crypto,
-      Predicate<NodeIdentity> isRegistered,
-      Consumer<String> warn) {
+      NodeClient node, Predicate<NodeIdentity> isRegistered, Consumer<String> warn) {
+    CryptoProviders crypto = CryptoProviders.available();
     byte[] random = new byte[NONCE_BYTES];
     crypto.random().nextBytes(random);
     String nonce = Hex.encode(random);
@@ -60,16 +58,14 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
       }
     }
     NodeClient.Answer answer = node.json(content);
-    if (answer.body().path("message").asString("").startsWith("this node is registered")) {
+    String message = answer.body().path("message").asString("");
+    if (message.startsWith("this node is registered")) {
       return ofRegisteredNode(node, isRegistered, warn);
     }
     if (!answer.isGood()) {
       throw new ToolException(
-          "the node does not prove who it is: it answered "
-              + answer.status()
-              + " "
-              + Terminal.shown(answer.body().path("message").asString(""))
-              + answer.requestLabel());
+          "the node does not prove who it is: it answered %s %s%s"
+              .formatted(answer.status(), Terminal.shown(message), answer.requestLabel()));
     }
     return checked(nonce, answer.body(), crypto);
   }
@@ -115,11 +111,9 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
     try {
       Wallet wallet = Wallet.parse(reported.path("tee_wallet").asString(""));
       TeePublicKey key = TeePublicKey.parse(reported.path("tee_pubkey").asString(""));
+      String statement = "NovaKMS:Identity:" + nonce + ":" + key.hex();
       Wallet signer =
-          new Eip191(crypto)
-              .recover(
-                  "NovaKMS:Identity:" + nonce + ":" + key.hex(),
-                  reported.path("signature").asString(""));
+          new Eip191(crypto).recover(statement, reported.path("signature").asString(""));
       if (signer.equals(wallet)) {
         return new NodeIdentity(wallet, key);
       }

@@ -3,6 +3,7 @@ package io.novakms.registrar;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.ChainIds;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.Account.Receipt;
 import io.novakms.registry.rpc.RpcCall;
@@ -130,37 +131,18 @@ final class Owner implements AutoCloseable {
    * @throws ToolException if the registry would refuse it
    */
   void requireAcceptedByPlatform(Change change, String action, Wallet appOwner, String advice) {
-    Wallet sender = account.map(Account::wallet).orElse(appOwner);
-    Optional<String> refusal = refusal(sender, change);
-    if (refusal.isPresent()) {
-      throw new ToolException(
-          "The platform's registry does not let "
-              + sender
-              + " "
-              + action
-              + " ("
-              + refusal.get()
-              + "). The app's owner is "
-              + appOwner
-              + ". "
-              + advice);
-    }
-  }
-
-  /** Returns the contract's reason if it would refuse {@code change} from {@code sender}. */
-  private Optional<String> refusal(Wallet sender, Change change) {
+    Wallet sender = signer().orElse(appOwner);
+    String contract = change.to().orElseThrow().address();
     Map<String, String> call =
-        Map.of(
-            "from", sender.address(),
-            "to", change.to().orElseThrow().address(),
-            "data", change.data());
+        Map.of("from", sender.address(), "to", contract, "data", change.data());
     RpcResponse answer = rpc.read(RpcCall.of("eth_call", call, "latest"));
     if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
-      return Optional.of(RevertReason.of(failure));
+      throw new ToolException(
+          "The platform's registry does not let %s %s (%s). The app's owner is %s. %s"
+              .formatted(sender, action, RevertReason.of(failure), appOwner, advice));
     }
     // Throws if the provider gave no result.
     rpc.provider().result(answer);
-    return Optional.empty();
   }
 
   /** Returns the PEM file of additional certificate authorities. */
@@ -171,6 +153,11 @@ final class Owner implements AutoCloseable {
   /** Returns the key in the key file, if one is named. */
   Optional<WalletKey> key() {
     return key;
+  }
+
+  /** Returns the wallet of the key file, if one is named. */
+  Optional<Wallet> signer() {
+    return key.map(WalletKey::wallet);
   }
 
   /** Whether there is a key file; without one nothing is sent. */
@@ -193,20 +180,28 @@ final class Owner implements AutoCloseable {
     return rpc.quantity(RpcCall.of("eth_getBalance", wallet.address(), "latest"));
   }
 
+  /** Returns the next nonce of {@code wallet} at {@code block}, a tag or a number in hex. */
+  BigInteger nonce(Wallet wallet, String block) {
+    return rpc.quantity(RpcCall.of("eth_getTransactionCount", wallet.address(), block));
+  }
+
+  /** Returns {@code failure} of a command that continues if it is repeated, and says so. */
+  static KmsException resumable(KmsException failure) {
+    String message = failure.getMessage() + ". Run the same command again to continue";
+    return new KmsException(failure.kind(), message, failure);
+  }
+
   /**
    * Refuses early what {@code contract}, which is {@code owner}'s, would refuse.
    *
    * @throws ToolException where the key file is another's
    */
   void requireIs(Wallet owner, Wallet contract) {
-    if (account.isPresent() && !account.get().wallet().equals(owner)) {
+    Wallet sender = signer().orElse(owner);
+    if (!sender.equals(owner)) {
       throw new ToolException(
-          contract
-              + " belongs to "
-              + owner
-              + ", but the key file is for "
-              + account.get().wallet()
-              + ": nothing was sent");
+          "%s belongs to %s, but the key file is for %s: nothing was sent"
+              .formatted(contract, owner, sender));
     }
   }
 
@@ -233,14 +228,9 @@ final class Owner implements AutoCloseable {
 
   /** As {@link #send(Change)}, and gives the hash to {@code beforeSending} first. */
   Receipt send(Change change, Consumer<String> beforeSending) {
-    Receipt receipt =
-        account()
-            .send(
-                change.to(),
-                change.data(),
-                change.wei(),
-                PATIENCE,
-                beforeSending.andThen(hash -> terminal.progress("Waiting for " + hash + " ...")));
+    Consumer<String> announce =
+        beforeSending.andThen(hash -> terminal.progress("Waiting for " + hash + " ..."));
+    Receipt receipt = account().send(change.to(), change.data(), change.wei(), PATIENCE, announce);
     line("sent", receipt.hash());
     result.withArray("transactions").add(receipt.hash());
     return receipt;
@@ -269,9 +259,8 @@ final class Owner implements AutoCloseable {
             .put("to", change.to().map(Wallet::address).orElse(null))
             .put("value", "0x" + change.wei().toString(16))
             .put("data", change.data());
-    terminal
-        .err()
-        .println("The owner's key was not given, so nothing is sent. This would " + change.what());
+    String notice = "The owner's key was not given, so nothing is sent. This would ";
+    terminal.err().println(notice + change.what());
     ProcessOutput.printProduct(terminal.out(), unsigned.toString());
     result.withArray("unsigned").add(unsigned);
     printed.add(change);

@@ -65,10 +65,8 @@ record Ownership(Contracts kind, Wallet address, Wallet owner, Optional<Wallet> 
   }
 
   String describe() {
-    return name()
-        + " belongs to "
-        + owner
-        + offeredTo.map(to -> " and is offered to " + to).orElse("");
+    String offer = offeredTo.map(to -> " and is offered to " + to).orElse("");
+    return name() + " belongs to " + owner + offer;
   }
 
   private String name() {

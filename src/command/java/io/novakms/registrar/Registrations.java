@@ -1,6 +1,5 @@
 package io.novakms.registrar;
 
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
@@ -21,26 +20,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
-/** Who is in the registry, and how that changes. Each change says what the chain has then. */
-final class Registrations {
+/**
+ * Who is in the registry, and how that changes. Each change says what the chain has then.
+ *
+ * @param namedApp the app to work on; empty for the KMS's own
+ */
+record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> namedApp) {
   private static final int MEASUREMENT_BYTES = 32;
   private static final int VERSION_TOPIC = 2;
   private static final String BY_ATTESTATION =
       "The platform registers each instance by its attestation, when it deploys it";
-
-  private final Owner owner;
-  private final ClusterSettings cluster;
-  private final Optional<AppId> namedApp;
-
-  /** Works on {@code app}, or on the KMS's own app if that is empty. */
-  Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> app) {
-    this.owner = owner;
-    this.cluster = cluster;
-    this.namedApp = app;
-  }
 
   void enroll(String name, Optional<byte[]> image, boolean isNewApp, boolean isForced) {
     byte[] measurement = image.orElseGet(() -> new byte[MEASUREMENT_BYTES]);
@@ -63,13 +53,11 @@ final class Registrations {
     // A new app was agreed to, and is of no use without a version.
     Optional<Receipt> receipt =
         existing.isEmpty() ? Optional.of(owner.send(change)) : owner.change(change);
-    receipt
-        .map(done -> done.topic(cluster.appRegistry(), VERSION_TOPIC))
-        .ifPresent(
-            version -> {
-              owner.line("enrolled", "app " + app.get() + ", version " + version);
-              owner.result().put("app_id", app.get().value()).put("version_id", version);
-            });
+    if (receipt.isPresent()) {
+      BigInteger version = receipt.get().topic(cluster.appRegistry(), VERSION_TOPIC);
+      owner.line("enrolled", "app " + app.get() + ", version " + version);
+      owner.result().put("app_id", app.get().value()).put("version_id", version);
+    }
   }
 
   /** Also fails for an unknown app, which nothing else would notice without a key. */
@@ -101,12 +89,10 @@ final class Registrations {
   private Optional<AppId> unfinishedApp(String name) {
     Wallet wallet = contracts().owner(cluster.appRegistry());
     return contracts().apps().stream()
-        .filter(
-            app -> app.listing().metadata().equals(name) && app.listing().owner().equals(wallet))
-        .filter(
-            app ->
-                app.state().status() == AppStatus.ACTIVE
-                    && app.state().latestVersionId().signum() == 0)
+        .filter(app -> app.listing().metadata().equals(name))
+        .filter(app -> app.listing().owner().equals(wallet))
+        .filter(app -> app.state().status() == AppStatus.ACTIVE)
+        .filter(app -> app.state().latestVersionId().signum() == 0)
         .map(AppEntry::id)
         // An instance of the KMS's own app would be given the master secret.
         .filter(id -> !contracts().kmsApp().equals(Optional.of(id)))
@@ -251,24 +237,17 @@ final class Registrations {
   }
 
   private List<Wallet> members() {
-    List<Wallet> members = activeInstances().stream().map(Instance::wallet).toList();
+    List<Wallet> members =
+        contracts().activeInstances(contracts().app(app())).stream().map(Instance::wallet).toList();
     if (members.isEmpty()) {
       throw new ToolException("app " + app() + " has no ACTIVE instance");
     }
     return members;
   }
 
-  private List<Instance> activeInstances() {
-    return contracts().activeInstances(contracts().app(app()));
-  }
-
   private NodeIdentity proven(URI url) {
     NodeClient node = new NodeClient(url, owner.authorities());
-    return NodeIdentity.prove(
-        node,
-        CryptoProviders.available(),
-        this::isRegistered,
-        warning -> owner.explain("WARNING", warning));
+    return NodeIdentity.prove(node, this::isRegistered, text -> owner.explain("WARNING", text));
   }
 
   private boolean isRegistered(NodeIdentity identity) {
@@ -283,21 +262,14 @@ final class Registrations {
 
   void list() {
     List<Instance> instances = contracts().instances(app());
-    owner.result().setAll(json(instances));
+    addNodes(instances);
     owner.result().putArray("instances");
-    owner.line(
-        "contracts",
-        "NovaAppRegistry "
-            + (contracts().isPlatform()
-                ? cluster.appRegistry() + ", of the Nova platform"
-                : owned(cluster.appRegistry())));
+    Wallet apps = cluster.appRegistry();
+    String registry = contracts().isPlatform() ? apps + ", of the Nova platform" : owned(apps);
+    owner.line("contracts", "NovaAppRegistry " + registry);
     owner.line("", "KMSRegistry " + owned(cluster.kmsRegistry()));
-    owner.line(
-        "secret",
-        contracts()
-            .masterSecretHash()
-            .map(Object::toString)
-            .orElse("none yet: the first node that opens sets its hash"));
+    Optional<String> hash = contracts().masterSecretHash().map(Object::toString);
+    owner.line("secret", hash.orElse("none yet: the first node that opens sets its hash"));
     BigInteger version = contracts().latestVersion(app());
     owner.line(
         "app",
@@ -314,10 +286,9 @@ final class Registrations {
     owner.line("instance", Descriptions.of(instance));
   }
 
-  /** The members as a client wants them. */
-  private static ObjectNode json(List<Instance> instances) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    ArrayNode nodes = json.putArray("nodes");
+  /** Adds the members as a client wants them. */
+  private void addNodes(List<Instance> instances) {
+    ArrayNode nodes = owner.result().putArray("nodes");
     for (Instance instance : instances) {
       if (instance.status() == InstanceStatus.ACTIVE && instance.zkVerified()) {
         nodes
@@ -328,7 +299,6 @@ final class Registrations {
             .put("teePubkey", instance.teePublicKey());
       }
     }
-    return json;
   }
 
   private OwnedContracts contracts() {

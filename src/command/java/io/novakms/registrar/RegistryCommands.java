@@ -5,6 +5,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.math.BigInteger;
@@ -94,10 +95,7 @@ public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterS
 
   /** Shows every app, or {@code only} one, with its versions and instances. */
   public ObjectNode apps(Optional<AppId> only) {
-    return run(
-        owner ->
-            new AppCatalog(owner, owner.contracts(cluster.appRegistry(), cluster.kmsRegistry()))
-                .run(only, cluster.appIfSet()));
+    return run(owner -> new AppCatalog(owner, contracts(owner)).run(only, cluster.appIfSet()));
   }
 
   /** Changes the status of a version or an app. */
@@ -135,7 +133,14 @@ public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterS
    */
   public ObjectNode importApps(JsonNode json, Optional<AppId> formerKmsApp, boolean isDryRun) {
     AppExport export = AppExport.parse(json);
-    return run(owner -> new AppImport(owner, cluster, export, formerKmsApp).run(isDryRun));
+    return run(
+        owner ->
+            new AppImport(owner, cluster.appRegistry(), contracts(owner), export, formerKmsApp)
+                .run(isDryRun));
+  }
+
+  private OwnedContracts contracts(Owner owner) {
+    return owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
   }
 
   private ObjectNode onApp(Optional<AppId> app, Consumer<Registrations> work) {

@@ -184,12 +184,10 @@ final class StatusChange {
     }
     if (Math.abs(members - remaining) > 1) {
       owner.warn(
-          "this changes the number of members from "
-              + members
-              + " to "
-              + remaining
-              + " at once, which can stop writes or lose the latest ones. Unless it is an"
-              + " emergency, change one node at a time (docs/guide/members.md)");
+          ("this changes the number of members from %s to %s at once, which can stop writes or lose"
+                  + " the latest ones. Unless it is an emergency, change one node at a time"
+                  + " (docs/guide/members.md)")
+              .formatted(members, remaining));
     }
     if (before.canSetHash() && !after.canSetHash()) {
       owner.warn(

@@ -46,12 +46,7 @@ final class TypedVersion {
 
   private static ToolException missing(AppId app, String which) {
     return new ToolException(
-        "App "
-            + app
-            + " has no version "
-            + which
-            + ". `registry apps --app "
-            + app
-            + "` lists its versions");
+        "App %s has no version %s. `registry apps --app %s` lists its versions"
+            .formatted(app, which, app));
   }
 }
