@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
@@ -54,19 +53,13 @@ public final class DevCluster implements AutoCloseable {
     DevKeys keys = new DevKeys(directory.seed(options.seed()));
     byte[] masterSecret = keys.masterSecret(directory.generations(options.generations()));
     this.owner = keys.owner();
-    CapsuleServer registry = own(CapsuleServer.bind(options.listen(), options.portAfter(1)));
+    CapsuleServer registry = own(new CapsuleServer(options.listen(), options.portAfter(1)));
 
     TeeKeys nodeKeys = keys.instance("node");
     Map<String, String> settings = settings(options, masterSecret, registry.url(), directory);
+    Path work = directory.resolve("work");
     DevNode node =
-        own(
-            new DevNode(
-                settings,
-                nodeKeys,
-                options.listen(),
-                options.port(),
-                directory.resolve("work"),
-                true));
+        own(new DevNode(settings, nodeKeys, options.listen(), options.port(), work, true));
     this.warnings = node.warnings();
     this.address =
         new NodeAddress(
@@ -114,13 +107,11 @@ public final class DevCluster implements AutoCloseable {
       return cluster;
     } catch (BindException e) {
       requireOwn(options.listen().address());
+      int last = options.portAfter(1 + options.apps());
       throw new ToolException(
-          String.format(
-              Locale.ROOT,
-              "One of the ports %d to %d is in use. Choose others with --port N, or free ones with"
-                  + " --port 0",
-              options.port(),
-              options.portAfter(1 + options.apps())));
+          ("One of the ports %s to %s is in use. Choose others with --port N, or free ones with"
+                  + " --port 0")
+              .formatted(options.port(), last));
     } catch (IOException e) {
       throw new ToolException("The cluster's files can't be used: " + e);
     } catch (InterruptedException e) {
@@ -232,14 +223,10 @@ public final class DevCluster implements AutoCloseable {
     for (int number = 2; number < 2 + options.apps(); number++) {
       AppId id = AppId.of(number);
       TeeKeys instance = keys.instance(name(id));
+      CapsuleIdentity identity = CapsuleIdentity.of(instance);
+      int port = options.portAfter(number);
       CapsuleEmulator capsule =
-          own(
-              CapsuleEmulator.start(
-                  CapsuleIdentity.of(instance),
-                  options.listen(),
-                  options.portAfter(number),
-                  authority,
-                  DevApp.imageOf(id)));
+          own(new CapsuleEmulator(identity, options.listen(), port, authority, DevApp.imageOf(id)));
       capsule.useKms(() -> List.of(address), transport);
       capsule.useStorage(directory.resolve(name(id)).resolve("s3"));
       apps.add(new DevApp(id, instance, capsule.url(), directory.write(name(id), instance)));

@@ -1,12 +1,13 @@
 package io.novakms.dev;
 
+import static io.novakms.registry.rpc.ContractRead.callData;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,6 @@ import org.web3j.abi.datatypes.Bool;
 import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.DynamicBytes;
 import org.web3j.abi.datatypes.DynamicStruct;
-import org.web3j.abi.datatypes.Function;
 import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.Utf8String;
 import org.web3j.abi.datatypes.generated.Bytes32;
@@ -127,14 +127,10 @@ final class DevContracts {
     define(APP_REGISTRY, version, "getVersion", id, FIRST_VERSION);
     define(APP_REGISTRY, instance, "getInstance", id);
     define(APP_REGISTRY, instance, "getInstanceByWallet", wallet);
-    define(
-        APP_REGISTRY, new DynamicArray<>(Address.class, List.of(wallet)), "getActiveInstances", id);
-    define(
-        APP_REGISTRY,
-        new DynamicArray<>(Uint256.class, List.of(id)),
-        "getInstancesForVersion",
-        id,
-        FIRST_VERSION);
+    DynamicArray<Address> wallets = new DynamicArray<>(Address.class, List.of(wallet));
+    define(APP_REGISTRY, wallets, "getActiveInstances", id);
+    DynamicArray<Uint256> ids = new DynamicArray<>(Uint256.class, List.of(id));
+    define(APP_REGISTRY, ids, "getInstancesForVersion", id, FIRST_VERSION);
   }
 
   private static DynamicStruct noInstance() {
@@ -154,11 +150,6 @@ final class DevContracts {
 
   private void define(Wallet contract, Type<?> result, String function, Type<?>... arguments) {
     results.put(contract.address() + callData(function, arguments), encode(result));
-  }
-
-  private static String callData(String function, Type<?>... arguments) {
-    return FunctionEncoder.encode(
-        new Function(function, new ArrayList<>(List.of(arguments)), List.of()));
   }
 
   private static String encode(Type<?> result) {

@@ -21,19 +21,9 @@ import java.util.stream.Stream;
  * The files of a development cluster: the user's {@code --data} directory, or a temporary one that
  * is deleted at the end. One process uses it at a time.
  */
-final class DevDirectory implements AutoCloseable {
+record DevDirectory(Path path, boolean isTemporary, FileChannel lock) implements AutoCloseable {
   private static final String LOCK = "nova-kms-dev.lock";
   private static final int SEED_BYTES = 16;
-
-  private final Path path;
-  private final boolean isTemporary;
-  private final FileChannel lock;
-
-  private DevDirectory(Path path, boolean isTemporary, FileChannel lock) {
-    this.path = path;
-    this.isTemporary = isTemporary;
-    this.lock = lock;
-  }
 
   /**
    * Opens {@code data}, or a temporary directory if it is empty.

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** The node of a development cluster: the production graph and routes, with given keys. */
@@ -32,9 +33,10 @@ final class DevNode implements AutoCloseable {
   private static final Duration OPENING_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, DevNode::daemon);
+  private final ThreadFactory daemons = Thread.ofPlatform().name("nova-kms-dev").daemon().factory();
+  private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, daemons);
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(DevNode::daemon);
+      Executors.newSingleThreadScheduledExecutor(daemons);
   private final List<String> warnings;
   final Beans beans;
   private final EmbeddedServer server;
@@ -55,7 +57,8 @@ final class DevNode implements AutoCloseable {
       throws IOException {
     LoadedConfig loaded = NodeSettings.load(settings);
     World world =
-        new ServerWorld(Egress.DIRECT, Optional.empty(), workers, task -> daemon(task).start()) {
+        new ServerWorld(
+            Egress.DIRECT, Optional.empty(), workers, task -> daemons.newThread(task).start()) {
           @Override
           public Tee tee(KmsConfig config, CryptoProviders crypto) {
             return new KeystoreTee(keys, crypto);
@@ -108,11 +111,5 @@ final class DevNode implements AutoCloseable {
     beans.close();
     server.close();
     workers.shutdown();
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "nova-kms-dev");
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.dev;
 
+import io.novakms.registry.rpc.Quantity;
 import java.time.Clock;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
@@ -11,18 +12,10 @@ import tools.jackson.databind.node.ObjectNode;
  * The JSON-RPC methods with which nodes and clients read the registry. There is a new block every
  * second, whose number is its timestamp, and the contracts are the same in all blocks.
  */
-final class DevRpc {
+record DevRpc(DevContracts contracts, Clock clock) {
   private static final int REVERTED = 3;
   private static final int UNKNOWN_METHOD = -32_601;
   private static final int HEX = 16;
-
-  private final DevContracts contracts;
-  private final Clock clock;
-
-  DevRpc(DevContracts contracts, Clock clock) {
-    this.contracts = contracts;
-    this.clock = clock;
-  }
 
   /** Answers one call, or a batch of calls. */
   JsonNode respond(JsonNode request) {
@@ -39,10 +32,10 @@ final class DevRpc {
     response.set("id", call.get("id"));
     JsonNode first = call.path("params").path(0);
     return switch (call.path("method").asString("")) {
-      case "eth_chainId" -> response.put("result", quantity(DevContracts.CHAIN_ID));
+      case "eth_chainId" -> response.put("result", Quantity.of(DevContracts.CHAIN_ID));
       case "net_version" -> response.put("result", Long.toString(DevContracts.CHAIN_ID));
-      case "eth_blockNumber" -> response.put("result", quantity(head()));
-      case "eth_getBalance" -> response.put("result", quantity(0));
+      case "eth_blockNumber" -> response.put("result", Quantity.of(head()));
+      case "eth_getBalance" -> response.put("result", Quantity.of(0));
       case "eth_getBlockByNumber" -> response.set("result", block(first.asString("")));
       case "eth_call" -> call(first, response);
       default ->
@@ -58,10 +51,9 @@ final class DevRpc {
       // A node then repeats its bundle of reads as single calls.
       return fail(response, REVERTED, "execution reverted: this registry can't run code");
     }
+    String data = call.path(call.has("data") ? "data" : "input").asString("");
     return contracts
-        .call(
-            call.path("to").asString(""),
-            call.path(call.has("data") ? "data" : "input").asString(""))
+        .call(call.path("to").asString(""), data)
         .map(result -> response.put("result", result))
         .orElseGet(() -> fail(response, REVERTED, "execution reverted"));
   }
@@ -74,10 +66,10 @@ final class DevRpc {
     }
     return JsonNodeFactory.instance
         .objectNode()
-        .put("number", quantity(number))
+        .put("number", Quantity.of(number))
         .put("hash", String.format(Locale.ROOT, "0x%064x", number))
         .put("parentHash", String.format(Locale.ROOT, "0x%064x", number - 1))
-        .put("timestamp", quantity(number));
+        .put("timestamp", Quantity.of(number));
   }
 
   private long head() {
@@ -90,9 +82,5 @@ final class DevRpc {
       error.put("data", "0x");
     }
     return response;
-  }
-
-  private static String quantity(long number) {
-    return "0x" + Long.toHexString(number);
   }
 }

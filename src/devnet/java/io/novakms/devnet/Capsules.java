@@ -45,6 +45,6 @@ public final class Capsules {
   public static CapsuleEmulator start(
       CapsuleIdentity identity, AttestationAuthority authority, EnclaveImage image)
       throws IOException {
-    return CapsuleEmulator.start(identity, ListenAddress.LOOPBACK, 0, authority, image);
+    return new CapsuleEmulator(identity, ListenAddress.LOOPBACK, 0, authority, image);
   }
 }

@@ -9,15 +9,10 @@ import java.util.stream.Stream;
  * Payara queues a callback and then recycles the response. The callback fails in Payara's own
  * thread before it reaches the application, so only a handler of uncaught exceptions can see it.
  */
-final class StaleWriteCallbacks implements UncaughtExceptionHandler {
+record StaleWriteCallbacks(Optional<UncaughtExceptionHandler> former)
+    implements UncaughtExceptionHandler {
   private static final String CALLBACK =
       "org.apache.catalina.connector.OutputBuffer$WriteHandlerImpl";
-
-  private final Optional<UncaughtExceptionHandler> former;
-
-  private StaleWriteCallbacks(Optional<UncaughtExceptionHandler> former) {
-    this.former = former;
-  }
 
   /** Ignores that fault for the life of the server. All others are reported as before. */
   static void ignore() {

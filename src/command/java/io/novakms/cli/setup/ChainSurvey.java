@@ -156,19 +156,15 @@ final class ChainSurvey {
 
   /** Returns the same as sentences. */
   List<String> report(KmsConfig config) {
-    KmsConfig.Chain chain = config.chain();
-    List<String> lines = new ArrayList<>(List.of(finding()));
-    lines.add(
-        "Settings: "
-            + String.join(" ", ChainTiming.lines(config))
-            + ". Use the same on all nodes.");
-    lines.add(
-        String.format(
-            Locale.ROOT,
-            "An idle node makes up to %,d calls a day to each provider. %s",
-            ChainTiming.idleCallsADay(config),
-            revocation(chain)));
-    return lines;
+    String settings = String.join(" ", ChainTiming.lines(config));
+    String calls = String.format(Locale.ROOT, "%,d", ChainTiming.idleCallsADay(config));
+    return List.of(
+        finding(),
+        "Settings: " + settings + ". Use the same on all nodes.",
+        "An idle node makes up to "
+            + calls
+            + " calls a day to each provider. "
+            + revocation(config.chain()));
   }
 
   /** Refuses settings under which a node would serve and never learn of a removal. */

@@ -69,10 +69,10 @@ public final class ChainTiming {
    */
   public static Map<String, String> forPublicChain(Duration interval, int providers) {
     long affordable =
-        divideUp(DAY_SECONDS * callsATick(providers), IDLE_CALLS_A_DAY - RESERVED_CALLS);
+        Math.ceilDiv(DAY_SECONDS * callsATick(providers), IDLE_CALLS_A_DAY - RESERVED_CALLS);
     // A tick that is shorter than a block would read the same block twice.
     long needed = Math.max(affordable, Math.min(interval.toSeconds(), MAX_TICK_SECONDS));
-    long tick = divideUp(needed, TICK_STEP_SECONDS) * TICK_STEP_SECONDS;
+    long tick = Math.ceilDiv(needed, TICK_STEP_SECONDS) * TICK_STEP_SECONDS;
     BlockInterval blocks = new BlockInterval(interval);
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put(TICK, Long.toString(tick));
@@ -93,7 +93,7 @@ public final class ChainTiming {
 
   /** Returns the lifetime of permissions that suits {@code tick}, in seconds. */
   static String cacheTtl(Duration tick) {
-    return clamped(Math.round(tick.toSeconds() * TTL_TICKS), 1, MAX_TTL_SECONDS);
+    return Long.toString(Math.clamp(Math.round(tick.toSeconds() * TTL_TICKS), 1, MAX_TTL_SECONDS));
   }
 
   /** Returns the calls that an idle node of a small cluster makes to each provider in a day. */
@@ -106,13 +106,5 @@ public final class ChainTiming {
   /** Providers whose newest blocks differ need one more call to agree on a block. */
   private static int callsATick(int providers) {
     return providers == 1 ? CALLS_A_TICK : CALLS_A_TICK + 1;
-  }
-
-  private static long divideUp(long dividend, long divisor) {
-    return (dividend + divisor - 1) / divisor;
-  }
-
-  private static String clamped(long value, long min, long max) {
-    return Long.toString(Math.max(min, Math.min(max, value)));
   }
 }

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -28,6 +29,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
@@ -113,18 +115,15 @@ public final class DevelopmentCa {
       KeyPair keys = newKeys();
       X509Certificate issuer = own.certificate();
       GeneralName[] names = hosts.stream().map(DevelopmentCa::name).toArray(GeneralName[]::new);
+      AuthorityKeyIdentifier issuerId =
+          new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer.getPublicKey());
+      ExtendedKeyUsage forServers = new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth);
       X509v3CertificateBuilder builder =
           builder(issuer.getSubjectX500Principal(), NODE, keys.getPublic(), end)
-              .addExtension(
-                  Extension.authorityKeyIdentifier,
-                  false,
-                  new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer.getPublicKey()))
+              .addExtension(Extension.authorityKeyIdentifier, false, issuerId)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
               .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-              .addExtension(
-                  Extension.extendedKeyUsage,
-                  false,
-                  new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+              .addExtension(Extension.extendedKeyUsage, false, forServers)
               .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
       return new TlsIdentity(keys.getPrivate(), List.of(sign(builder, own.key()), issuer));
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
@@ -159,17 +158,11 @@ public final class DevelopmentCa {
   private static X509v3CertificateBuilder builder(
       X500Principal issuer, X500Principal subject, PublicKey key, Instant end)
       throws GeneralSecurityException, IOException {
+    BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom());
+    SubjectKeyIdentifier keyId = new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key);
     return new JcaX509v3CertificateBuilder(
-            issuer,
-            new BigInteger(SERIAL_BITS, new SecureRandom()),
-            Date.from(start()),
-            Date.from(end),
-            subject,
-            key)
-        .addExtension(
-            Extension.subjectKeyIdentifier,
-            false,
-            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+            issuer, serial, Date.from(start()), Date.from(end), subject, key)
+        .addExtension(Extension.subjectKeyIdentifier, false, keyId);
   }
 
   private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)

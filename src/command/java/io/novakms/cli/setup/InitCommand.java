@@ -169,11 +169,8 @@ public final class InitCommand extends Subcommand {
               existing.orElseGet(() -> ca.orElseThrow().issue(bareHost())),
               Optional.of(authorities).filter(pem -> !pem.isEmpty()));
       created.add(identity.json().put("directory", node.path().toString()));
-      rows.add(
-          List.of(
-              node.path().toString(),
-              identity.url().orElseThrow().toString(),
-              identity.wallet().address()));
+      String url = identity.url().orElseThrow().toString();
+      rows.add(List.of(node.path().toString(), url, identity.wallet().address()));
     }
     result.set("chain", chain.json(nodes.get(0).config()));
     List<Finding> findings = chain.findings(nodes.get(0).config());
@@ -247,9 +244,8 @@ public final class InitCommand extends Subcommand {
     }
     List<NodeDirectory> nodes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      nodes.add(
-          new NodeDirectory(
-              directories.get(i), url(port + i), healthPort + i, withOwnPorts(settings, i)));
+      Map<String, String> own = withOwnPorts(settings, i);
+      nodes.add(new NodeDirectory(directories.get(i), url(port + i), healthPort + i, own));
     }
     return nodes;
   }

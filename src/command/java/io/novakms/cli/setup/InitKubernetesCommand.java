@@ -124,27 +124,16 @@ public final class InitKubernetesCommand extends Subcommand {
             .filter(finding -> !finding.code().equals("private_peers"))
             .toList();
     result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());
-    output()
-        .result(
-            result,
-            () ->
-                output()
-                    .line(
-                        "Created "
-                            + directory
-                            + " for the operators "
-                            + result.get("operators").asString("")
-                            + "."));
+    String operators = settings.get(PodSettings.OPERATORS);
+    String created = "Created " + directory + " for the operators " + operators + ".";
+    output().result(result, () -> output().line(created));
     findings.stream().map(InitCommand::warning).forEach(output()::progress);
     chain.report(settings.config()).forEach(output()::progress);
     settings.warnings().forEach(output()::progress);
     output().progress("Keep a private copy of " + directory + ": a recovery needs it.");
+    Path permanent = directory.resolve("permanent");
     output()
-        .progress(
-            "Next: kubectl create -f "
-                + directory.resolve("permanent")
-                + ", then kubectl apply -k "
-                + directory);
+        .progress("Next: kubectl create -f " + permanent + ", then kubectl apply -k " + directory);
     return ExitCode.OK;
   }
 

@@ -82,24 +82,14 @@ final class Installation {
     List<String> line = new ArrayList<>(shell());
     line.add(existing(scripts.resolve(START_SCRIPT)));
     line.addAll(javaOptions);
+    line.addAll(List.of("-jar", runnable(payara.orElse(home.resolve("server/payara-micro.jar")))));
     line.addAll(
-        List.of(
-            "-jar",
-            runnable(payara.orElse(home.resolve("server/payara-micro.jar"))),
-            "--prebootcommandfile",
-            existing(scripts.resolve("micro-preboot.asadmin")),
-            "--postbootcommandfile",
-            existing(scripts.resolve("micro-postboot.asadmin")),
-            "--logproperties",
-            existing(scripts.resolve("micro-logging.properties")),
-            "--nohazelcast",
-            "--disablephonehome",
-            "--sslcert",
-            TlsIdentity.ALIAS,
-            "--contextroot",
-            "/",
-            "--deploy",
-            existing(home.resolve("nova-kms.war"))));
+        List.of("--prebootcommandfile", existing(scripts.resolve("micro-preboot.asadmin"))));
+    line.addAll(
+        List.of("--postbootcommandfile", existing(scripts.resolve("micro-postboot.asadmin"))));
+    line.addAll(List.of("--logproperties", existing(scripts.resolve("micro-logging.properties"))));
+    line.addAll(List.of("--nohazelcast", "--disablephonehome", "--sslcert", TlsIdentity.ALIAS));
+    line.addAll(List.of("--contextroot", "/", "--deploy", existing(home.resolve("nova-kms.war"))));
     return line;
   }
 

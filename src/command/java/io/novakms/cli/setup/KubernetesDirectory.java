@@ -99,12 +99,9 @@ final class KubernetesDirectory {
       // The new directory may be inside the manifests, so they are listed first.
       List<Path> shipped = walk.toList();
       NewDirectory.create(path);
+      Optional<String> operator = operatorPassword.map(known -> newWallet("operator.json", known));
       PodSettings settings =
-          operatorPassword
-              .map(
-                  password ->
-                      chosen.adding(PodSettings.OPERATORS, newWallet("operator.json", password)))
-              .orElse(chosen);
+          operator.map(wallet -> chosen.adding(PodSettings.OPERATORS, wallet)).orElse(chosen);
       String password = NodeDirectory.newPassword();
       settings =
           settings.adding(

@@ -44,10 +44,8 @@ final class NewDirectory {
       }
     } catch (IOException e) {
       throw new ToolException(
-          directory
-              + " can't be created and made private: "
-              + DiskFault.reason(e)
-              + ". Check its parent's permissions");
+          "%s can't be created and made private: %s. Check its parent's permissions"
+              .formatted(directory, DiskFault.reason(e)));
     }
   }
 

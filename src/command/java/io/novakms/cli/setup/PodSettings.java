@@ -56,14 +56,9 @@ final class PodSettings {
     all.putAll(own);
     // The loader would look for this file, which exists only in the pod.
     all.remove("KMS_CA_FILE");
-    all.putAll(
-        Map.of(
-            "IN_ENCLAVE",
-            "false",
-            "KMS_DATA_DIR",
-            "data",
-            KEYS_PASSWORD,
-            NodeDirectory.newPassword()));
+    all.put("IN_ENCLAVE", "false");
+    all.put("KMS_DATA_DIR", "data");
+    all.put(KEYS_PASSWORD, NodeDirectory.newPassword());
     this.loaded = NodeSettings.load(all);
     if (!get(DOMAIN).matches("[a-z0-9][a-z0-9.-]*")) {
       throw new ToolException(DOMAIN + " must be a DNS name in lower case");

@@ -20,7 +20,9 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -58,11 +60,10 @@ final class TlsIdentity {
   /** Returns this identity, or throws a {@link ToolException} if callers can't verify its chain. */
   TlsIdentity requireVerifiable() {
     for (X509Certificate certificate : chain) {
-      ChainSignatures.fault(certificate, chain, List.of())
-          .ifPresent(
-              fault -> {
-                throw new ToolException("In --cert, " + fault);
-              });
+      Optional<String> fault = ChainSignatures.fault(certificate, chain, List.of());
+      if (fault.isPresent()) {
+        throw new ToolException("In --cert, " + fault.get());
+      }
     }
     return this;
   }
@@ -106,10 +107,8 @@ final class TlsIdentity {
 
   private boolean isChain() {
     for (int i = 1; i < chain.size(); i++) {
-      if (!chain
-          .get(i - 1)
-          .getIssuerX500Principal()
-          .equals(chain.get(i).getSubjectX500Principal())) {
+      X500Principal issuer = chain.get(i - 1).getIssuerX500Principal();
+      if (!issuer.equals(chain.get(i).getSubjectX500Principal())) {
         return false;
       }
     }
@@ -161,7 +160,6 @@ final class TlsIdentity {
 
   private static PrivateKey readKey(Path file) {
     String text = TextFile.decodeLeniently(ToolFiles.read(file, MAX_FILE_BYTES, "a key"));
-    String invalid = file + " must contain an unencrypted RSA or EC private key in PEM";
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
         Object found = block instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : block;
@@ -174,9 +172,8 @@ final class TlsIdentity {
         | IllegalArgumentException
         | IllegalStateException e) {
       // The cause may quote the key.
-      throw new ToolException(invalid);
     }
-    throw new ToolException(invalid);
+    throw new ToolException(file + " must contain an unencrypted RSA or EC private key in PEM");
   }
 
   private static PrivateKey privateKey(PrivateKeyInfo info)

@@ -1,17 +1,16 @@
 package io.novakms.dev.capsule;
 
 import io.novakms.crypto.Sha256;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,9 +19,6 @@ import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.CertIOException;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -38,31 +34,23 @@ public final class AttestationAuthority {
   /** {1: -35}: ES384. */
   private static final byte[] HEADER = {(byte) 0xa1, 1, 0x38, 34};
 
-  private final List<byte[]> authorities = new ArrayList<>();
+  private final List<byte[]> authorities;
   private final byte[] certificate;
   private final KeyPair signer;
 
   private AttestationAuthority(Instant from, Instant to)
-      throws GeneralSecurityException, OperatorCreationException {
-    X500Principal root = new X500Principal("CN=devnet.nitro-enclaves");
-    X500Principal region = new X500Principal("CN=region.devnet.nitro-enclaves");
-    X500Principal instance = new X500Principal("CN=instance.region.devnet.nitro-enclaves");
-    KeyPair rootKeys = newKeys();
-    KeyPair regionKeys = newKeys();
-    KeyPair instanceKeys = newKeys();
-    this.signer = newKeys();
-    Period period = new Period(from, to);
-    authorities.add(period.authority(root, rootKeys, root, rootKeys, 2));
-    authorities.add(period.authority(root, rootKeys, region, regionKeys, 1));
-    authorities.add(period.authority(region, regionKeys, instance, instanceKeys, 0));
-    this.certificate =
-        period.certificate(
-            instance,
-            instanceKeys,
-            new X500Principal("CN=enclave.instance.region.devnet.nitro-enclaves"),
-            signer,
-            new BasicConstraints(false),
-            KeyUsage.digitalSignature);
+      throws GeneralSecurityException, IOException, OperatorCreationException {
+    Holder root = Holder.named("devnet");
+    Holder region = Holder.named("region.devnet");
+    Holder instance = Holder.named("instance.region.devnet");
+    Holder enclave = Holder.named("enclave.instance.region.devnet");
+    this.signer = enclave.keys();
+    this.authorities =
+        List.of(
+            root.certify(root, new BasicConstraints(2), from, to),
+            root.certify(region, new BasicConstraints(1), from, to),
+            region.certify(instance, new BasicConstraints(0), from, to));
+    this.certificate = instance.certify(enclave, new BasicConstraints(false), from, to);
   }
 
   /** One whose certificates are valid for ten years. */
@@ -75,7 +63,7 @@ public final class AttestationAuthority {
   public static AttestationAuthority create(Instant from, Instant to) {
     try {
       return new AttestationAuthority(from, to);
-    } catch (GeneralSecurityException | OperatorCreationException e) {
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }
   }
@@ -109,49 +97,26 @@ public final class AttestationAuthority {
     }
   }
 
-  private static KeyPair newKeys() throws GeneralSecurityException {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-    generator.initialize(new ECGenParameterSpec("secp384r1"));
-    return generator.generateKeyPair();
-  }
-
-  /** When certificates are valid. */
-  private record Period(Instant from, Instant to) {
-    byte[] authority(
-        X500Principal issuer, KeyPair issuerKeys, X500Principal subject, KeyPair keys, int below)
-        throws GeneralSecurityException, OperatorCreationException {
-      return certificate(
-          issuer, issuerKeys, subject, keys, new BasicConstraints(below), KeyUsage.keyCertSign);
+  /** A name in the chain of certificates, with its keys. */
+  private record Holder(X500Principal name, KeyPair keys) {
+    static Holder named(String name) throws GeneralSecurityException {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp384r1"));
+      return new Holder(
+          new X500Principal("CN=" + name + ".nitro-enclaves"), generator.generateKeyPair());
     }
 
-    byte[] certificate(
-        X500Principal issuer,
-        KeyPair issuerKeys,
-        X500Principal subject,
-        KeyPair keys,
-        BasicConstraints constraints,
-        int usage)
-        throws GeneralSecurityException, OperatorCreationException {
-      X509v3CertificateBuilder builder =
-          new JcaX509v3CertificateBuilder(
-              issuer,
-              new BigInteger(127, new SecureRandom()),
-              Date.from(from),
-              Date.from(to),
-              subject,
-              keys.getPublic());
-      try {
-        builder.addExtension(Extension.basicConstraints, true, constraints);
-        builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
-      } catch (CertIOException e) {
-        throw new GeneralSecurityException(e);
-      }
-      X509Certificate made =
-          new JcaX509CertificateConverter()
-              .getCertificate(
-                  builder.build(
-                      new JcaContentSignerBuilder(ALGORITHM).build(issuerKeys.getPrivate())));
-      return made.getEncoded();
+    /** Returns a certificate for {@code subject}, in DER. */
+    byte[] certify(Holder subject, BasicConstraints constraints, Instant from, Instant to)
+        throws IOException, OperatorCreationException {
+      int usage = constraints.isCA() ? KeyUsage.keyCertSign : KeyUsage.digitalSignature;
+      BigInteger serial = new BigInteger(127, new SecureRandom());
+      return new JcaX509v3CertificateBuilder(
+              name, serial, Date.from(from), Date.from(to), subject.name, subject.keys.getPublic())
+          .addExtension(Extension.basicConstraints, true, constraints)
+          .addExtension(Extension.keyUsage, true, new KeyUsage(usage))
+          .build(new JcaContentSignerBuilder(ALGORITHM).build(keys.getPrivate()))
+          .getEncoded();
     }
   }
 }

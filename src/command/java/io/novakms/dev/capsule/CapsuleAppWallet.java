@@ -18,18 +18,10 @@ import tools.jackson.databind.node.ObjectNode;
  * ({@code app_wallet.rs}), this keeps its private key and its address as two ordinary values of the
  * app, creates both if neither exists, and fails if they do not match.
  */
-final class CapsuleAppWallet {
+record CapsuleAppWallet(CapsuleIdentity instance, CapsuleKms kms) {
   private static final String PRIVATE_KEY = "wallet/eth/app/main/private_key";
   private static final String ADDRESS = "wallet/eth/app/main/address";
   private static final int KEY_BYTES = 32;
-
-  private final CapsuleIdentity instance;
-  private final CapsuleKms kms;
-
-  CapsuleAppWallet(CapsuleIdentity instance, CapsuleKms kms) {
-    this.instance = instance;
-    this.kms = kms;
-  }
 
   void addTo(CapsuleServer server) {
     add(

@@ -17,24 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
  * enclave's wallet, whatever was asked for, and they prove what a real one proves to whoever trusts
  * the root of its {@link AttestationAuthority}.
  */
-public final class CapsuleAttestation {
+public record CapsuleAttestation(
+    AttestationAuthority authority, EnclaveImage image, TeeIdentity identity, Clock clock) {
   private static final int FIELDS = 3;
-
-  private final AttestationAuthority authority;
-  private final EnclaveImage image;
-  private final String wallet;
-  private final TeePublicKey publicKey;
-  private final Clock clock;
-
-  /** Documents of the enclave that runs {@code image} and has the keys of {@code identity}. */
-  public CapsuleAttestation(
-      AttestationAuthority authority, EnclaveImage image, TeeIdentity identity, Clock clock) {
-    this.authority = authority;
-    this.image = image;
-    this.wallet = identity.wallet().address();
-    this.publicKey = identity.publicKey();
-    this.clock = clock;
-  }
 
   /** What {@code Tee.attest} gives in this enclave. */
   public byte[] document(byte[] nonce, TeePublicKey key) {
@@ -78,7 +63,7 @@ public final class CapsuleAttestation {
   /** The runtime attests its own key in DER, but a key from the request as a bare point. */
   private byte[] publicKey(JsonNode pem) {
     if (isAbsent(pem)) {
-      return publicKey.spki();
+      return identity.publicKey().spki();
     }
     if (!pem.isString()) {
       throw new IllegalArgumentException("public_key must be PEM");
@@ -93,7 +78,8 @@ public final class CapsuleAttestation {
     }
     ObjectNode userData =
         asked.isObject() ? asked.asObject().deepCopy() : JsonNodeFactory.instance.objectNode();
-    return userData.put("eth_addr", wallet).toString().getBytes(StandardCharsets.UTF_8);
+    userData.put("eth_addr", identity.wallet().address());
+    return userData.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   private static byte[] nonce(JsonNode nonce) {

@@ -31,48 +31,30 @@ public final class CapsuleEmulator implements AutoCloseable {
   private static final String CBOR = "application/cbor";
 
   private final CapsuleIdentity identity;
-  private final CapsuleAttestation attestation;
   private final CapsuleServer server;
   private final CapsuleServer auxiliary;
   private final CapsuleKms kms;
   private final CapsuleStorage storage = new CapsuleStorage();
   private final SecureRandom random = new SecureRandom();
 
-  private CapsuleEmulator(
-      CapsuleIdentity identity,
-      CapsuleAttestation attestation,
-      CapsuleServer server,
-      CapsuleServer auxiliary) {
-    this.identity = identity;
-    this.attestation = attestation;
-    this.server = server;
-    this.auxiliary = auxiliary;
-    this.kms = new CapsuleKms(identity);
-  }
-
   /**
    * Starts one on {@code port}, 0 for a free one, that says it runs {@code image}, and proves that
    * to whoever trusts {@code authority}. The auxiliary API stays on loopback.
    */
-  public static CapsuleEmulator start(
+  public CapsuleEmulator(
       CapsuleIdentity identity,
       ListenAddress address,
       int port,
       AttestationAuthority authority,
       EnclaveImage image)
       throws IOException {
-    CapsuleAttestation attestation =
-        new CapsuleAttestation(authority, image, identity.identity(), Clock.systemUTC());
-    CapsuleEmulator emulator =
-        new CapsuleEmulator(
-            identity,
-            attestation,
-            CapsuleServer.bind(address, port),
-            CapsuleServer.bind(ListenAddress.LOOPBACK, 0));
-    emulator.routes();
-    emulator.server.start();
-    emulator.auxiliary.start();
-    return emulator;
+    this.identity = identity;
+    this.kms = new CapsuleKms(identity);
+    this.server = new CapsuleServer(address, port);
+    this.auxiliary = new CapsuleServer(ListenAddress.LOOPBACK, 0);
+    routes(new CapsuleAttestation(authority, image, identity.identity(), Clock.systemUTC()));
+    server.start();
+    auxiliary.start();
   }
 
   /**
@@ -113,7 +95,7 @@ public final class CapsuleEmulator implements AutoCloseable {
     auxiliary.close();
   }
 
-  private void routes() {
+  private void routes(CapsuleAttestation attestation) {
     CapsuleWallet wallet = new CapsuleWallet(identity.wallet());
     CapsuleEnvelopes envelopes = new CapsuleEnvelopes(identity.teeKeys());
     server.json("GET", ADDRESS, request -> wallet.address());

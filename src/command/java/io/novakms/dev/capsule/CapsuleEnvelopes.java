@@ -15,11 +15,13 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
+import javax.crypto.KDF;
 import javax.crypto.KeyAgreement;
-import javax.crypto.Mac;
+import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -33,6 +35,7 @@ final class CapsuleEnvelopes {
       "capsule-ecdh-aes256gcm-v1".getBytes(StandardCharsets.US_ASCII);
   private static final int NONCE_BYTES = 12;
   private static final int LEGACY_NONCE_BYTES = 32;
+  private static final int KEY_BYTES = 32;
   private static final int TAG_BITS = 128;
   private static final int REMEMBERED = 1_000_000;
 
@@ -91,23 +94,19 @@ final class CapsuleEnvelopes {
   private Cipher cipher(int mode, TeePublicKey client, byte[] nonce)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding", "SunJCE");
-    cipher.init(
-        mode, new SecretKeySpec(key(client, nonce), "AES"), new GCMParameterSpec(TAG_BITS, nonce));
+    cipher.init(mode, key(client, nonce), new GCMParameterSpec(TAG_BITS, nonce));
     return cipher;
   }
 
-  /** HKDF-SHA256 of one block: extract, then expand. */
-  private byte[] key(TeePublicKey client, byte[] nonce) throws GeneralSecurityException {
-    byte[] prk = hmac(salt(client, nonce), agreed.get(client, this::agree));
-    byte[] firstBlock = Arrays.copyOf(INFO, INFO.length + 1);
-    firstBlock[INFO.length] = 1;
-    return hmac(prk, firstBlock);
-  }
-
-  private byte[] salt(TeePublicKey client, byte[] nonce) {
-    byte[][] points = {ownPublic.sec1(), client.sec1()};
-    Arrays.sort(points, Arrays::compareUnsigned);
-    return Hex.decode(Hex.encode(points[0]) + Hex.encode(points[1]) + Hex.encode(nonce));
+  /** HKDF-SHA256, whose salt is both points in their order, and then the nonce. */
+  private SecretKey key(TeePublicKey client, byte[] nonce) throws GeneralSecurityException {
+    HKDFParameterSpec.Builder input = HKDFParameterSpec.ofExtract();
+    Stream.of(ownPublic.sec1(), client.sec1())
+        .sorted(Arrays::compareUnsigned)
+        .forEach(input::addSalt);
+    input.addSalt(nonce).addIKM(agreed.get(client, this::agree));
+    return KDF.getInstance("HKDF-SHA256", "SunJCE")
+        .deriveKey("AES", input.thenExpand(INFO, KEY_BYTES));
   }
 
   private byte[] agree(TeePublicKey client) {
@@ -122,12 +121,6 @@ final class CapsuleEnvelopes {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("no agreement", e);
     }
-  }
-
-  private static byte[] hmac(byte[] key, byte[] data) throws GeneralSecurityException {
-    Mac mac = Mac.getInstance("HmacSHA256", "SunJCE");
-    mac.init(new SecretKeySpec(key, "HmacSHA256"));
-    return mac.doFinal(data);
   }
 
   private static TeePublicKey client(JsonNode request) {

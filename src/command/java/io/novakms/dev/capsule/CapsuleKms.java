@@ -55,12 +55,10 @@ final class CapsuleKms {
 
   /** Adds the routes to {@code server}. They answer 400 until {@link #connect} is called. */
   void addTo(CapsuleServer server) {
-    Map.<String, Operation>of(
-            "derive", this::derive,
-            "kv/get", this::get,
-            "kv/put", this::put,
-            "kv/delete", this::delete)
-        .forEach((name, op) -> server.serve("POST", "/v1/kms/" + name, body -> respond(op, body)));
+    server.serve("POST", "/v1/kms/derive", body -> respond(this::derive, body));
+    server.serve("POST", "/v1/kms/kv/get", body -> respond(this::get, body));
+    server.serve("POST", "/v1/kms/kv/put", body -> respond(this::put, body));
+    server.serve("POST", "/v1/kms/kv/delete", body -> respond(this::delete, body));
   }
 
   void connect(Supplier<List<NodeAddress>> nodes, Transport transport) {

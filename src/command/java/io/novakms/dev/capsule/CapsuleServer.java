@@ -46,7 +46,8 @@ public final class CapsuleServer implements AutoCloseable {
 
   private final HttpServer server;
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(THREADS, CapsuleServer::daemon);
+      Executors.newFixedThreadPool(
+          THREADS, Thread.ofPlatform().name("capsule-emulator").daemon().factory());
 
   private final ListenAddress address;
   private final Map<String, Route> routes = new ConcurrentHashMap<>();
@@ -55,15 +56,10 @@ public final class CapsuleServer implements AutoCloseable {
 
   private record Route(String method, Function<byte[], Response> handler) {}
 
-  private CapsuleServer(HttpServer server, ListenAddress address) {
-    this.server = server;
-    this.address = address;
-  }
-
   /** Listens on {@code port}, 0 for a free one; it answers once it is started. */
-  public static CapsuleServer bind(ListenAddress address, int port) throws IOException {
-    InetSocketAddress socket = new InetSocketAddress(address.address(), port);
-    return new CapsuleServer(HttpServer.create(socket, 0), address);
+  public CapsuleServer(ListenAddress address, int port) throws IOException {
+    this.server = HttpServer.create(new InetSocketAddress(address.address(), port), 0);
+    this.address = address;
   }
 
   /** Begins to answer. */
@@ -87,11 +83,7 @@ public final class CapsuleServer implements AutoCloseable {
 
   /** Answers one call with JSON. */
   public void json(String method, String path, Answerer<JsonNode> answerer) {
-    route(
-        method,
-        path,
-        "application/json",
-        request -> JSON.writeValueAsBytes(answerer.answer(request)));
+    route(method, path, "application/json", json -> JSON.writeValueAsBytes(answerer.answer(json)));
   }
 
   /** Answers one call with a body of {@code type}. */
@@ -184,12 +176,6 @@ public final class CapsuleServer implements AutoCloseable {
           Map.of(CONTENT_TYPE, TEXT, "Retry-After", "10"),
           text.getBytes(StandardCharsets.UTF_8));
     }
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "capsule-emulator");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Answers one call. */

@@ -25,30 +25,29 @@ public final class Cbor {
   }
 
   private static void write(ByteArrayOutputStream out, Object value) {
-    if (value == null) {
-      out.write(NULL);
-    } else if (value instanceof Number number) {
-      head(out, UNSIGNED, number.longValue());
-    } else if (value instanceof byte[] bytes) {
-      head(out, BYTES, bytes.length);
-      out.writeBytes(bytes);
-    } else if (value instanceof String text) {
-      byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-      head(out, TEXT, utf8.length);
-      out.writeBytes(utf8);
-    } else if (value instanceof List<?> list) {
-      head(out, ARRAY, list.size());
-      list.forEach(item -> write(out, item));
-    } else if (value instanceof Map<?, ?> map) {
-      head(out, MAP, map.size());
-      map.forEach(
-          (key, item) -> {
-            write(out, key);
-            write(out, item);
-          });
-    } else {
-      throw new IllegalArgumentException("not for CBOR: " + value.getClass());
+    switch (value) {
+      case null -> out.write(NULL);
+      case Number number -> head(out, UNSIGNED, number.longValue());
+      case byte[] bytes -> string(out, BYTES, bytes);
+      case String text -> string(out, TEXT, text.getBytes(StandardCharsets.UTF_8));
+      case List<?> list -> {
+        head(out, ARRAY, list.size());
+        list.forEach(item -> write(out, item));
+      }
+      case Map<?, ?> map -> {
+        head(out, MAP, map.size());
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          write(out, entry.getKey());
+          write(out, entry.getValue());
+        }
+      }
+      default -> throw new IllegalArgumentException("not for CBOR: " + value.getClass());
     }
+  }
+
+  private static void string(ByteArrayOutputStream out, int type, byte[] bytes) {
+    head(out, type, bytes.length);
+    out.writeBytes(bytes);
   }
 
   /** The type and a number: in the first byte where it is small, else in 1, 2, 4 or 8 more. */
@@ -56,18 +55,10 @@ public final class Cbor {
     int major = type << 5;
     if (number < 24) {
       out.write(major | (int) number);
-    } else if (number < 0x100) {
-      out.write(major | 24);
-      out.write((int) number);
-    } else if (number < 0x10000) {
-      out.write(major | 25);
-      out.writeBytes(ByteBuffer.allocate(Short.BYTES).putShort((short) number).array());
-    } else if (number <= Integer.MAX_VALUE) {
-      out.write(major | 26);
-      out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt((int) number).array());
-    } else {
-      out.write(major | 27);
-      out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+      return;
     }
+    int length = number < 0x100 ? 1 : number < 0x10000 ? 2 : number <= Integer.MAX_VALUE ? 4 : 8;
+    out.write(major | (24 + Integer.numberOfTrailingZeros(length)));
+    out.write(ByteBuffer.allocate(Long.BYTES).putLong(number).array(), Long.BYTES - length, length);
   }
 }

@@ -23,7 +23,8 @@ public record EnclaveImage(Pcr pcr0, Pcr pcr1, Pcr pcr2, Pcr pcr8) {
 
   /** An image that differs from those of other names, and is not signed. */
   public static EnclaveImage named(String name) {
-    return new EnclaveImage(hash(name), hash("kernel"), hash(name + " application"), zero());
+    Pcr unsigned = Pcr.of(new byte[Pcr.BYTES]);
+    return new EnclaveImage(hash(name), hash("kernel"), hash(name + " application"), unsigned);
   }
 
   /** This image, signed with the certificate of {@code signer}. */
@@ -48,16 +49,8 @@ public record EnclaveImage(Pcr pcr0, Pcr pcr1, Pcr pcr2, Pcr pcr8) {
       registers.put(i, new byte[Pcr.BYTES]);
     }
     Map.of(0L, pcr0, 1L, pcr1, 2L, pcr2, 8L, pcr8)
-        .forEach((index, pcr) -> registers.put(index, bytes(pcr)));
+        .forEach((index, pcr) -> registers.put(index, Hex.decode(pcr.hex())));
     return registers;
-  }
-
-  private static byte[] bytes(Pcr pcr) {
-    return Hex.decode(pcr.hex());
-  }
-
-  private static Pcr zero() {
-    return Pcr.of(new byte[Pcr.BYTES]);
   }
 
   private static Pcr hash(String text) {
