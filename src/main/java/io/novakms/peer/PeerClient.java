@@ -31,6 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
  * not interpret bodies, and never sees a secret. Safe for use by many threads.
  */
 public final class PeerClient implements PeerTransport {
+
   private static final int MAX_STATUS_BYTES = 256 * 1024;
   private static final int MAX_NONCE_BYTES = 4 * 1024;
   private static final int MAX_ERROR_BYTES = 64 * 1024;

@@ -21,6 +21,7 @@ public record Probe(
     Instant checkedAt,
     Optional<PeerStatus> status,
     Optional<Failure> failure) {
+
   /** The {@link PeerException} of a probe, without its stack trace. */
   public record Failure(PeerException.Fault fault, String why) {}
 

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Gatherers;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -177,7 +176,11 @@ public final class JsonRpc implements AutoCloseable {
 
   /** {@code all} in order, in parts of {@code size}; the last may be smaller. */
   static <T> List<List<T>> parts(List<T> all, int size) {
-    return all.stream().gather(Gatherers.windowFixed(size)).toList();
+    List<List<T>> parts = new ArrayList<>();
+    for (int from = 0; from < all.size(); from += size) {
+      parts.add(all.subList(from, Math.min(from + size, all.size())));
+    }
+    return parts;
   }
 
   /** Makes one call; see {@link #call(List)}. */

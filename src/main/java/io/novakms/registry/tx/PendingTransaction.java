@@ -25,6 +25,7 @@ record PendingTransaction(
     long since,
     boolean delivered,
     boolean urgent) {
+
   /** Limits the receipts of a probe. The fees rise from their minimum to the cap in fewer steps. */
   private static final int MAX_SENT = 64;
 
