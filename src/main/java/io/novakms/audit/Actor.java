@@ -1,6 +1,5 @@
 package io.novakms.audit;
 
-import io.novakms.auth.CallerKind;
 import io.novakms.grant.Grant;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -41,12 +40,7 @@ public record Actor(
     /** An operator, authenticated by the server's management or by a wallet. */
     OPERATOR,
     /** The node itself. */
-    NODE;
-
-    /** What a caller that proves its wallet as {@code kind} came as. */
-    public static Kind of(CallerKind kind) {
-      return kind == CallerKind.APP ? APP : PEER;
-    }
+    NODE
   }
 
   /** The node that writes the log. */

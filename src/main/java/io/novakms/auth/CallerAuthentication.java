@@ -26,43 +26,24 @@ public final class CallerAuthentication {
   }
 
   /**
-   * The caller of {@code kind} that sent a request.
+   * Returns the caller of {@code kind} that sent a request, and uses up its nonce.
    *
    * @param header yields the value of a header, or null where it is missing
+   * @param route the route that the signature must cover, if the request opens or uses a channel
+   * @param suffix the end of the signed text of any other request
    * @return who it is; with a development identity its signature is empty
-   * @throws KmsException of kind UNAUTHORIZED where that is not proven
+   * @throws KmsException of kind UNAUTHORIZED if the signature is missing, malformed, late or used
    */
-  public Proof authenticate(CallerKind kind, UnaryOperator<String> header) {
-    if (devIdentity && kind == CallerKind.APP && header.apply(kind.signatureHeader()) == null) {
+  public Proof authenticate(
+      CallerKind kind, UnaryOperator<String> header, Optional<ChannelRoute> route, String suffix) {
+    boolean mayAssume = devIdentity && kind == CallerKind.APP && route.isEmpty();
+    if (mayAssume && header.apply(kind.signatureHeader()) == null) {
       String wallet = header.apply(DEV_HEADER);
       if (wallet != null && header.apply(GrantToken.HEADER) == null) {
         return assumed(wallet);
       }
     }
-    return proofs.verify(kind, Credentials.read(kind, header));
-  }
-
-  /**
-   * Returns the app or person who signed a request that opens or uses a channel.
-   *
-   * @param header yields the value of a header, or null if it is missing
-   * @throws KmsException of kind UNAUTHORIZED if the signature is missing, malformed, late or used
-   */
-  public Proof authenticate(CallerKind kind, UnaryOperator<String> header, ChannelRoute route) {
-    return proofs.verify(kind, Credentials.read(kind, header), route);
-  }
-
-  /**
-   * Returns the person who signed a request, including its path and body.
-   *
-   * @param header yields the value of a header, or null if it is missing
-   * @throws KmsException of kind UNAUTHORIZED if the signature is missing, malformed, late or used
-   */
-  public Proof authenticatePerson(UnaryOperator<String> header, String path, byte[] body) {
-    return proofs.verify(
-        CallerKind.PERSON,
-        Credentials.read(CallerKind.PERSON, header),
-        ProofOfPossession.coveredRequest(path, body));
+    return proofs.verify(kind, Credentials.read(kind, header), route, suffix);
   }
 
   /**

@@ -70,23 +70,11 @@ public final class ProofOfPossession {
   /**
    * Verifies {@code credentials} and uses their nonce up.
    *
+   * @param route the route that the signature must cover, if the request opens or uses a channel
+   * @param suffix the end of the signed message of any other request
    * @throws KmsException of kind UNAUTHORIZED where they prove nothing
    */
-  public Proof verify(CallerKind kind, Credentials credentials) {
-    return verify(kind, credentials, "");
-  }
-
-  /** Verifies credentials whose signed message ends with {@code suffix}. */
-  Proof verify(CallerKind kind, Credentials credentials, String suffix) {
-    return verify(kind, credentials, Optional.empty(), suffix);
-  }
-
-  /** Verifies the credentials of a request that opens or uses a channel. */
-  Proof verify(CallerKind kind, Credentials credentials, ChannelRoute route) {
-    return verify(kind, credentials, Optional.of(route), "");
-  }
-
-  private Proof verify(
+  Proof verify(
       CallerKind kind, Credentials credentials, Optional<ChannelRoute> route, String suffix) {
     Nonce nonce = nonce(kind, credentials);
     Wallet signer = signer(kind, credentials, nonce, route, suffix);

@@ -6,7 +6,6 @@ import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.TokensInheritanceStrategy;
-import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -171,11 +170,6 @@ public final class RateLimiter {
    */
   void checkWallet(Wallet wallet, int tokens, int total) {
     count(wallet, tokens, total, "too many requests from this wallet");
-  }
-
-  /** Like {@link #checkWallet}, for all instances of {@code app} together. */
-  void checkApp(AppId app, int tokens, int total) {
-    count(app, tokens, total, "too many requests from the instances of this app together");
   }
 
   /** Like {@link #checkWallet}, for the address of {@code client}. */

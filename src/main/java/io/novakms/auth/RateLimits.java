@@ -1,8 +1,10 @@
 package io.novakms.auth;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The limits of a node's clients. Thread-safe. */
@@ -19,7 +21,7 @@ public final class RateLimits {
   private final RateLimiter pace;
   private final KnownCallers known;
   private final WalletRates wallets;
-  private final AppRates apps;
+  private final RateLimiter apps;
   private final HolderRates holders;
 
   /** Whether {@link #wallets} replaces {@link #requests} for registered wallets. */
@@ -34,7 +36,11 @@ public final class RateLimits {
     this.pace = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.known = new KnownCallers(ticker);
     this.wallets = WalletRates.standard(ticker);
-    this.apps = new AppRates(ticker);
+    this.apps =
+        RateLimiter.byCost(
+            _ -> Optional.empty(),
+            ticker,
+            "The operator can raise KMS_APP_RATE_LIMIT_PER_MINUTE or KMS_APP_RATE_EXCEPTIONS");
     this.holders = new HolderRates(ticker);
   }
 
@@ -60,7 +66,7 @@ public final class RateLimits {
     known.setOperators(
         Stream.concat(settings.operators().stream(), settings.backupOperators().stream()).toList());
     limitsPerWallet = settings.limitsPerWallet();
-    apps.setLimits(config.apps());
+    apps.setRates(app -> config.apps().rateOf((AppId) app));
     holders.setLimits(config.apps());
   }
 
@@ -89,9 +95,14 @@ public final class RateLimits {
     return known;
   }
 
-  /** Returns the limits of all instances of an app together. */
-  public AppRates apps() {
-    return apps;
+  /**
+   * Counts {@code requests} requests of all instances of {@code app} together, for a call that
+   * costs {@code total}.
+   *
+   * @throws RateLimitedException if the app has a limit and is over it
+   */
+  public void checkApp(AppId app, int requests, int total) {
+    apps.count(app, requests, total, "too many requests from the instances of this app together");
   }
 
   /** Returns the further limits of the holders of grants. */

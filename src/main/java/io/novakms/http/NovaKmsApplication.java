@@ -3,22 +3,17 @@ package io.novakms.http;
 import io.novakms.http.api.AdminResource;
 import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.AttestationResource;
-import io.novakms.http.api.BatchResource;
-import io.novakms.http.api.ChannelResource;
 import io.novakms.http.api.ClusterKeyResource;
 import io.novakms.http.api.CustodyResource;
 import io.novakms.http.api.DataResource;
-import io.novakms.http.api.DeriveResource;
 import io.novakms.http.api.GrantsResource;
 import io.novakms.http.api.HealthResource;
 import io.novakms.http.api.IdentityResource;
-import io.novakms.http.api.MessageKeyResource;
+import io.novakms.http.api.KmsResource;
 import io.novakms.http.api.NodesResource;
 import io.novakms.http.api.NonceResource;
 import io.novakms.http.api.PrometheusResource;
-import io.novakms.http.api.PublicKeyResource;
 import io.novakms.http.api.SecretOriginResource;
-import io.novakms.http.api.SignResource;
 import io.novakms.http.api.StatusResource;
 import io.novakms.http.api.SyncResource;
 import io.novakms.http.api.TrailingSlashFilter;
@@ -50,13 +45,8 @@ public class NovaKmsApplication extends Application {
         SecretOriginResource.class,
         NonceResource.class,
         NodesResource.class,
-        ChannelResource.class,
-        DeriveResource.class,
-        PublicKeyResource.class,
-        SignResource.class,
+        KmsResource.class,
         DataResource.class,
-        BatchResource.class,
-        MessageKeyResource.class,
         GrantsResource.class,
         AppsResource.class,
         AdminResource.class,

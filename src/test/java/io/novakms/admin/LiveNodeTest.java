@@ -86,9 +86,9 @@ class LiveNodeTest {
     edit("KMS_APP_STORAGE_EXCEPTIONS=7=20MB\nKMS_APP_RATE_EXCEPTIONS=7=1\n");
 
     assertThat(node.store().limits().quotaOf(APP)).isEqualTo(20 << 20);
-    node.limits().apps().check(APP, 1, 1);
+    node.limits().checkApp(APP, 1, 1);
     assertThatExceptionOfType(RateLimitedException.class)
-        .isThrownBy(() -> node.limits().apps().check(APP, 1, 1));
+        .isThrownBy(() -> node.limits().checkApp(APP, 1, 1));
     assertThat(check().settings()).containsEntry("KMS_APP_STORAGE_EXCEPTIONS", "7=20971520");
     assertThat(audit.events())
         .filteredOn(event -> event.path("event").asString().equals("settings.change"))

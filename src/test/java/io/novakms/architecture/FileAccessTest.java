@@ -51,7 +51,7 @@ class FileAccessTest {
       Pattern.compile("io\\.novakms\\.(admin\\..*|http\\..*\\.Admin\\w*)");
 
   private static final Pattern DEFERRING =
-      Pattern.compile("io\\.novakms\\.http\\.api\\.(Data|Batch|Sign|PublicKey|Apps|Sync)Resource");
+      Pattern.compile("io\\.novakms\\.http\\.api\\.(Data|Kms|Apps|Sync)Resource");
 
   /** The beans give the tick these files only through {@code SecretsOnLane}. */
   private static final Pattern BEHIND_A_LANE =

@@ -31,7 +31,8 @@ class CallerAuthenticationTest {
 
     assertThat(production.recognize(headers::get, Optional.empty())).contains(ALICE.wallet());
     assertThat(production.recognize(headers::get, Optional.empty())).contains(ALICE.wallet());
-    assertThat(production.authenticate(kind, headers::get).wallet()).isEqualTo(ALICE.wallet());
+    assertThat(production.authenticate(kind, headers::get, Optional.empty(), "").wallet())
+        .isEqualTo(ALICE.wallet());
     assertThat(production.recognize(headers::get, Optional.empty())).isEmpty();
   }
 
@@ -64,7 +65,8 @@ class CallerAuthenticationTest {
   @Test
   void developmentIdentityStandsInForAnApp() {
     Proof proof =
-        development.authenticate(CallerKind.APP, devHeader(ALICE.wallet().toString())::get);
+        development.authenticate(
+            CallerKind.APP, devHeader(ALICE.wallet().toString())::get, Optional.empty(), "");
 
     assertThat(proof.wallet()).isEqualTo(ALICE.wallet());
     assertThat(proof.signature()).isEmpty();
@@ -80,7 +82,8 @@ class CallerAuthenticationTest {
     Map<String, String> headers = headers(CallerKind.APP);
     headers.put(CallerAuthentication.DEV_HEADER, BOB.wallet().toString());
 
-    assertThat(development.authenticate(CallerKind.APP, headers::get).wallet())
+    assertThat(
+            development.authenticate(CallerKind.APP, headers::get, Optional.empty(), "").wallet())
         .isEqualTo(ALICE.wallet());
     assertUnauthorized(development, CallerKind.APP, headers);
   }
@@ -94,7 +97,9 @@ class CallerAuthenticationTest {
 
   @Test
   void proofDoesNotPrintWhatOthersCouldUse() {
-    assertThat(production.authenticate(CallerKind.APP, headers(CallerKind.APP)::get))
+    assertThat(
+            production.authenticate(
+                CallerKind.APP, headers(CallerKind.APP)::get, Optional.empty(), ""))
         .hasToString("Proof[APP, " + ALICE.wallet() + "]");
   }
 
@@ -115,6 +120,7 @@ class CallerAuthenticationTest {
   private static AbstractThrowableAssert<?, ?> assertUnauthorized(
       CallerAuthentication authentication, CallerKind kind, Map<String, String> headers) {
     return assertRefusedAs(
-        KmsException.Kind.UNAUTHORIZED, () -> authentication.authenticate(kind, headers::get));
+        KmsException.Kind.UNAUTHORIZED,
+        () -> authentication.authenticate(kind, headers::get, Optional.empty(), ""));
   }
 }

@@ -10,6 +10,7 @@ import io.novakms.model.Wallet;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Any headers as a proof: refused as unauthorized, and nothing else comes of them. */
 class ProofFuzzTest {
@@ -38,7 +39,7 @@ class ProofFuzzTest {
     byte[] rest = data.consumeRemainingAsBytes();
     headers.put(kind.signatureHeader(), isHex ? Hex.encode(rest) : Hex.encodePrefixed(rest));
     try {
-      Proof proof = callers.authenticate(kind, headers::get);
+      Proof proof = callers.authenticate(kind, headers::get, Optional.empty(), "");
       // Any 65 bytes are a signature of some wallet, of which only the registry knows nothing.
       assertThat(proof.kind()).isEqualTo(kind);
       assertThat(rest).hasSize(65);

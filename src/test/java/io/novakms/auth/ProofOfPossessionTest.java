@@ -133,8 +133,7 @@ class ProofOfPossessionTest {
     assertRefused(node.sign(CallerKind.APP, MALLORY, next)).hasMessageStartingWith(NOT_PROVEN);
     assertRefused(withWallet(node.sign(CallerKind.APP, MALLORY, next), null));
     assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(
-            () -> node.proofs.verify(CallerKind.PEER, node.sign(CallerKind.PEER, ALICE, next)));
+        .isThrownBy(() -> node.verify(CallerKind.PEER, node.sign(CallerKind.PEER, ALICE, next)));
     assertThat(verify(ofAlice(next))).isNotNull();
   }
 
@@ -273,7 +272,7 @@ class ProofOfPossessionTest {
   }
 
   private Proof verify(Credentials credentials) {
-    return node.proofs.verify(CallerKind.APP, credentials);
+    return node.verify(CallerKind.APP, credentials);
   }
 
   private boolean passes(Credentials credentials) {

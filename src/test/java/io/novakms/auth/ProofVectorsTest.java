@@ -51,7 +51,7 @@ class ProofVectorsTest {
   @ParameterizedTest
   @MethodSource("requests")
   void proofIsAccepted(JsonNode vector) {
-    Proof proof = node(vector).proofs.verify(kind(vector), credentials(vector));
+    Proof proof = node(vector).verify(kind(vector), credentials(vector));
 
     assertThat(proof.wallet()).isEqualTo(Wallet.parse(vector.get("wallet").asString()));
     assertThat(proof.signature()).isEqualTo(vector.get("signature").asString());
@@ -71,7 +71,7 @@ class ProofVectorsTest {
             Hex.encodePrefixed(Flip.twinOf(signature)))
         .forEach(
             form -> {
-              Proof proof = node(vector).proofs.verify(kind(vector), withSignature(vector, form));
+              Proof proof = node(vector).verify(kind(vector), withSignature(vector, form));
               assertThat(proof.signature()).as("as sent").isEqualTo(form);
             });
   }
@@ -86,7 +86,7 @@ class ProofVectorsTest {
           node, vector, withSignature(vector, Hex.encodePrefixed(Flip.oneBitOf(signature, bit))));
     }
 
-    assertThat(node.proofs.verify(kind(vector), credentials(vector))).isNotNull();
+    assertThat(node.verify(kind(vector), credentials(vector))).isNotNull();
   }
 
   @ParameterizedTest
@@ -102,7 +102,7 @@ class ProofVectorsTest {
               vector.get("timestamp").asString(),
               Optional.empty());
       try {
-        assertThat(node(vector).proofs.verify(kind(vector), flipped).wallet()).isNotEqualTo(caller);
+        assertThat(node(vector).verify(kind(vector), flipped).wallet()).isNotEqualTo(caller);
       } catch (KmsException e) {
         assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED);
       }
@@ -135,7 +135,7 @@ class ProofVectorsTest {
       }
     }
 
-    assertThat(node.proofs.verify(kind(vector), good)).isNotNull();
+    assertThat(node.verify(kind(vector), good)).isNotNull();
   }
 
   @ParameterizedTest
@@ -144,7 +144,7 @@ class ProofVectorsTest {
     CallerKind other = kind(vector) == CallerKind.APP ? CallerKind.PEER : CallerKind.APP;
 
     assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> node(vector).proofs.verify(other, credentials(vector)));
+        .isThrownBy(() -> node(vector).verify(other, credentials(vector)));
   }
 
   @ParameterizedTest
@@ -207,8 +207,7 @@ class ProofVectorsTest {
   }
 
   private static void assertRefused(TestNode node, JsonNode vector, Credentials credentials) {
-    assertRefusedAs(
-        KmsException.Kind.UNAUTHORIZED, () -> node.proofs.verify(kind(vector), credentials));
+    assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> node.verify(kind(vector), credentials));
   }
 
   private static String flip(String text, int bit) {

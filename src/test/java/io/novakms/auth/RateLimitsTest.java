@@ -105,7 +105,7 @@ class RateLimitsTest {
 
   @Test
   void appKeepsItsEmptyBucketAcrossAnExceptionAndATimeWithoutLimit() {
-    Runnable request = () -> limits.apps().check(AppId.of(7), 1, 1);
+    Runnable request = () -> limits.checkApp(AppId.of(7), 1, 1);
     limits.follow(TestSettings.with(Map.of("KMS_APP_RATE_LIMIT_PER_MINUTE", "3")));
     assertThat(passed(20, request)).isEqualTo(3);
 
@@ -144,12 +144,13 @@ class RateLimitsTest {
   void refusalByALimitOfTheOperatorNamesTheWeightsAndItsSetting() {
     ClientAddress address = client("192.0.2.1");
     limits.checkCost(address, wallet(1), 5);
-    limits.apps().setLimits(TestSettings.with(Map.of("KMS_APP_RATE_EXCEPTIONS", "7=3")).apps());
-    limits.apps().check(AppId.of(7), 3, 3);
+    limits.follow(
+        TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "5", "KMS_APP_RATE_EXCEPTIONS", "7=3")));
+    limits.checkApp(AppId.of(7), 3, 3);
 
     assertThatThrownBy(() -> limits.checkCost(address, wallet(1), 3))
         .hasMessageContainingAll(WEIGHTS, "higher RATE_LIMIT_PER_MINUTE");
-    assertThatThrownBy(() -> limits.apps().check(AppId.of(7), 1, 1))
+    assertThatThrownBy(() -> limits.checkApp(AppId.of(7), 1, 1))
         .hasMessageContainingAll(WEIGHTS, "KMS_APP_RATE_LIMIT_PER_MINUTE");
   }
 

@@ -85,4 +85,9 @@ final class TestNode {
       return chosen.isEmpty() ? other.nextLong() : chosen.remove();
     }
   }
+
+  /** Verifies the credentials of a request outside a channel. */
+  Proof verify(CallerKind kind, Credentials credentials) {
+    return proofs.verify(kind, credentials, Optional.empty(), "");
+  }
 }

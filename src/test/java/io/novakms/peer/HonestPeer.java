@@ -106,7 +106,7 @@ final class HonestPeer {
    * @throws KmsException where something is not in order
    */
   Asked receive(UnaryOperator<String> header, byte[] body) throws IOException {
-    Proof proof = callers.authenticate(CallerKind.PEER, header);
+    Proof proof = callers.authenticate(CallerKind.PEER, header, Optional.empty(), "");
     TeePublicKey key =
         Optional.ofNullable(known.get(proof.wallet()))
             .orElseThrow(() -> new KmsException(Kind.FORBIDDEN, "the caller is no peer"));

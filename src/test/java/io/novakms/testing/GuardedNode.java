@@ -11,6 +11,7 @@ import io.novakms.diagnostics.LogOutput;
 import io.novakms.http.exchange.Deferral;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
+import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RequestGuard.Handler;
@@ -18,9 +19,7 @@ import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHttp;
-import io.novakms.registry.AppCaller;
 import io.novakms.testing.RawHttp.Answer;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.Response;
@@ -119,7 +118,7 @@ public final class GuardedNode {
   }
 
   /** Sends a request of an app. */
-  public Answer asApp(TestCaller app, JsonNode body, Handler<AppCaller> handler) {
+  public Answer asApp(TestCaller app, JsonNode body, Handler handler) {
     return send(app.proof(nonce()), app.seal(body), sent -> guard.answerApp(sent, "test", handler));
   }
 
@@ -140,13 +139,13 @@ public final class GuardedNode {
   }
 
   /** Sends an empty request of a peer. */
-  public Answer asPeer(TestCaller peer, Handler<Peer> handler) {
+  public Answer asPeer(TestCaller peer, Function<AuthenticatedRequest, JsonNode> handler) {
     return send(
         peer.proof(nonce()), peer.seal(object()), sent -> guard.answerPeer(sent, "test", handler));
   }
 
   /** Sends a request of a person who counts as an admin of {@link #APP}. */
-  public Answer asAdmin(TestCaller person, ObjectNode body, Handler<AppCaller> handler) {
+  public Answer asAdmin(TestCaller person, ObjectNode body, Handler handler) {
     ObjectNode plain = body.deepCopy();
     plain
         .putObject("bound")

@@ -67,7 +67,7 @@ public final class NodeEntry {
     RequestGuard guard = guard(node, clock);
     this.status = new StatusResource(node.observer(), node.config(), node.audit());
     this.clusterKey = new ClusterKeyResource(node.gate(), node.chainFacts(), node.signer());
-    this.identity = new IdentityResource(guard, node.observer());
+    this.identity = new IdentityResource(node.signer(), node.observer());
     this.sync = new SyncResource(guard, node.sync());
     AppData data = data(node, keyGuard);
     KeyOperations keys =

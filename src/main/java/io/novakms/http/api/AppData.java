@@ -7,10 +7,8 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.grant.AdminList;
 import io.novakms.grant.Right;
 import io.novakms.grant.Rights;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work.Unit;
-import io.novakms.http.message.Fields;
-import io.novakms.http.message.Json;
 import io.novakms.keys.KeyUse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
@@ -19,9 +17,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretName;
 import io.novakms.model.Ticker;
-import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
-import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
@@ -39,7 +35,7 @@ import io.novakms.sync.read.FreshReads;
 import io.novakms.sync.repair.Repair;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.math.BigInteger;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -64,8 +60,6 @@ public class AppData {
   private final KeyGuard guard;
   private final int maxValueBytes;
   private final int maxResponseBytes;
-
-  record DataDeleteResponse(BigInteger appId, String key, boolean deleted, int replicas) {}
 
   /**
    * The values in {@code store}, within the limits that are set; {@code writes} waits until other
@@ -132,12 +126,12 @@ public class AppData {
    * @throws KmsException NOT_FOUND where it is known that {@code key} has no value
    * @throws UndecidedException where that can't be said now
    */
-  JsonNode read(AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
+  JsonNode read(AppRequest request, String key, ReadMode mode) {
     return steps.run(request, beginRead(request, key, mode));
   }
 
   /** Returns the first step of {@link #read}. */
-  DataStep beginRead(AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
+  DataStep beginRead(AppRequest request, String key, ReadMode mode) {
     audited(request, key);
     if (key.equals(KeyUse.PROBE_PATH)) {
       request.allowEveryGrant();
@@ -160,9 +154,7 @@ public class AppData {
 
   /** Reads a value for the node's own use, and returns the step that responds with {@code next}. */
   DataStep beginConsistentRead(
-      AuthenticatedRequest<AppCaller> request,
-      String key,
-      Function<Optional<AppValue>, JsonNode> next) {
+      AppRequest request, String key, Function<Optional<AppValue>, JsonNode> next) {
     request.requireChain("a consistent read");
     DataStep byClaim = new DataStep.Alone(() -> next.apply(conditional.read(request, key)));
     Function<FreshReads.Found, Optional<AppValue>> value =
@@ -177,8 +169,7 @@ public class AppData {
   }
 
   /** An app may replace a key that it is told is absent, so that takes a majority and the chain. */
-  private static Optional<DataRecord> live(
-      AuthenticatedRequest<AppCaller> request, FreshReads.Found result) {
+  private static Optional<DataRecord> live(AppRequest request, FreshReads.Found result) {
     if (result.live().isEmpty()) {
       request.requireChain("to say that a key has no value");
       if (!result.isConfirmed()) {
@@ -190,8 +181,7 @@ public class AppData {
     return result.live();
   }
 
-  private DataStep confirmed(
-      AuthenticatedRequest<AppCaller> request, String key, FreshReads.Found result) {
+  private DataStep confirmed(AppRequest request, String key, FreshReads.Found result) {
     DataStep step = found(request, key, live(request, result));
     if (step instanceof DataStep.Done done && result.isConfirmed()) {
       markFresh(done.response());
@@ -200,15 +190,14 @@ public class AppData {
   }
 
   /** Begins a read of this node's own copy, or a consistent one by a claim. */
-  private DataStep beginOtherRead(
-      AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
+  private DataStep beginOtherRead(AppRequest request, String key, ReadMode mode) {
     if (mode == ReadMode.CONSISTENT) {
       return new DataStep.Alone(
           () -> markFresh(readResponse(request, key, conditional.read(request, key))));
     }
-    if (outdated.isInDoubt() && stored(request).get(app(request), key).isPresent()) {
+    if (outdated.isInDoubt() && stored(request).get(request.app(), key).isPresent()) {
       return new DataStep.Refresh(
-          new RecordKey(app(request), key), () -> beginPlainRead(request, key));
+          new RecordKey(request.app(), key), () -> beginPlainRead(request, key));
     }
     return beginPlainRead(request, key);
   }
@@ -217,8 +206,8 @@ public class AppData {
     return ((ObjectNode) response).put(ReadMode.FRESH, true);
   }
 
-  private DataStep beginPlainRead(AuthenticatedRequest<AppCaller> request, String key) {
-    Optional<DataRecord> here = stored(request).get(app(request), key);
+  private DataStep beginPlainRead(AppRequest request, String key) {
+    Optional<DataRecord> here = stored(request).get(request.app(), key);
     if (here.isPresent()) {
       return found(request, key, here);
     }
@@ -226,16 +215,14 @@ public class AppData {
     return new DataStep.Lookup(key, elsewhere -> found(request, key, elsewhere));
   }
 
-  private DataStep found(
-      AuthenticatedRequest<AppCaller> request, String key, Optional<DataRecord> record) {
+  private DataStep found(AppRequest request, String key, Optional<DataRecord> record) {
     Optional<AppValue> value = record.map(live -> AppValue.open(request, live, values));
     return value.isEmpty() && conditional.isWrittenOnce(key)
         ? new DataStep.Alone(() -> readResponse(request, key, value))
         : new DataStep.Done(readResponse(request, key, value));
   }
 
-  private JsonNode readResponse(
-      AuthenticatedRequest<AppCaller> request, String key, Optional<AppValue> stored) {
+  private JsonNode readResponse(AppRequest request, String key, Optional<AppValue> stored) {
     AppValue value =
         stored.or(() -> conditional.address(request, key)).orElseThrow(AppData::noValue);
     if (key.equals(KeyUse.PROBE_PATH)) {
@@ -245,29 +232,34 @@ public class AppData {
       if (CiphertextHeader.isSecretWithPolicy(value.plain())) {
         request.refuseHolder("a secret with a policy");
       }
-      guard.noteSecret(app(request), key.substring(SecretName.KEY_PREFIX.length()));
+      guard.noteSecret(request.app(), key.substring(SecretName.KEY_PREFIX.length()));
     }
-    return Json.tree(DataReadResponse.of(app(request), key, value));
+    return request
+        .response()
+        .put("key", key)
+        .put("value", Base64.getEncoder().encodeToString(value.plain()))
+        .put("updated_at_ms", value.updatedAtMs())
+        .put("version", value.version());
   }
 
   /**
-   * Writes what a {@link DataWriteRequest} holds; returns once enough members hold it.
+   * Writes the request's value; returns once enough members hold it.
    *
    * @throws KmsException BAD_REQUEST, TOO_LARGE or STORAGE_FULL; nothing has changed then. CONFLICT
    *     where there is another value than it starts from: likewise. UNAVAILABLE where the journal
    *     did not take it in time: it may be stored or not. And where too few members hold it in
    *     time; see {@link ReplicatedWrites}
    */
-  JsonNode write(AuthenticatedRequest<AppCaller> request) {
+  JsonNode write(AppRequest request) {
     return steps.run(request, beginWrite(request));
   }
 
   /** As {@link #beginWrite}, but a plaintext conflicts with a secret that has a policy. */
-  DataStep beginSecretWrite(AuthenticatedRequest<AppCaller> request) {
-    String key = new Fields(request.body()).key("key");
+  DataStep beginSecretWrite(AppRequest request) {
+    String key = request.fields().key("key");
     audited(request, key);
     request.require(Right.Kind.SET_SECRET, key.substring(SecretName.KEY_PREFIX.length()));
-    DataWriteRequest write = parseWrite(request).asSecret();
+    WriteAttempt write = parseWrite(request).asSecret();
     if (!write.keepsPolicy() || write.ttlMs() != 0) {
       request.refuseHolder("a secret with a policy or a TTL");
     }
@@ -275,70 +267,64 @@ public class AppData {
   }
 
   /** Returns the first step of {@link #write}. */
-  DataStep beginWrite(AuthenticatedRequest<AppCaller> request) {
+  DataStep beginWrite(AppRequest request) {
     requireWriteRight(request);
     return beginWrite(request, parseWrite(request));
   }
 
-  private static void requireWriteRight(AuthenticatedRequest<AppCaller> request) {
-    String key = new Fields(request.body()).key("key");
+  private static void requireWriteRight(AppRequest request) {
+    String key = request.fields().key("key");
     audited(request, key);
     request.require(Right.Kind.WRITE, key);
   }
 
-  private DataWriteRequest parseWrite(AuthenticatedRequest<AppCaller> request) {
-    DataWriteRequest write = DataWriteRequest.of(new Fields(request.body()), maxValueBytes);
+  private WriteAttempt parseWrite(AppRequest request) {
+    WriteAttempt write = WriteAttempt.ofWrite(request.fields(), maxValueBytes);
     if (write.key().startsWith(ErasableKeys.PREFIX)) {
-      boolean erases = ErasableKeys.isErased(write.value());
+      boolean erases = ErasableKeys.isErased(write.plain());
       request.audit().alsoAs(erases ? "erasable_key.erase" : "erasable_key.create");
     } else if (write.key().equals(AdminList.KEY)) {
-      request.audit().detail(AdminList.describe(write.value()));
+      request.audit().detail(AdminList.describe(write.plain()));
     }
     return request.grant().map(write::ofHolder).orElse(write);
   }
 
-  private DataStep beginWrite(AuthenticatedRequest<AppCaller> request, DataWriteRequest write) {
+  private DataStep beginWrite(AppRequest request, WriteAttempt write) {
     request.requireChain("a write");
-    WriteAttempt attempt = WriteAttempt.of(write);
-    byte[] sealed = attempt.seal(values, request.secret().keys().dataKey(app(request)));
+    byte[] sealed = write.seal(values, request.secret().keys().dataKey(request.app()));
     writes.requireTakers(write.key(), write.writeConcern(), sealed.length);
-    Optional<Stamping> plain = plainStamping(request, attempt, write.writeConcern());
+    Optional<Stamping> plain = plainStamping(request, write);
     return plain.isPresent() && !conditional.needsClaim(request, write, stored(request))
         ? put(request, write, sealed, plain.get())
         : conditional.write(request, write, sealed, heldBytes(request, write.key()));
   }
 
   /** Returns the size of the record that a claim will find, and adds it to the request's work. */
-  private int heldBytes(AuthenticatedRequest<AppCaller> request, String key) {
+  private int heldBytes(AppRequest request, String key) {
     int bytes =
-        stored(request).record(app(request), key).map(DataRecord::ciphertextBytes).orElse(0);
+        stored(request).record(request.app(), key).map(DataRecord::ciphertextBytes).orElse(0);
     request.work().add(Unit.BYTE, bytes);
     return bytes;
   }
 
   /** Returns how to stamp {@code attempt} as a plain write; empty if a claim must decide it. */
-  private Optional<Stamping> plainStamping(
-      AuthenticatedRequest<AppCaller> request, WriteAttempt attempt, WriteConcern asked) {
+  private Optional<Stamping> plainStamping(AppRequest request, WriteAttempt attempt) {
     Preconditions conditions = attempt.conditions();
     if (conditions.areThere()) {
       return Optional.empty();
     }
-    if (!conditional.honoursOnce(conditions, asked)) {
+    if (!conditional.honoursOnce(attempt)) {
       return Optional.of(Stamping.ANY);
     }
     return Optional.of(attempt.stamping())
         .filter(stamping -> !conditions.once().orElseThrow().isRetry())
         .filter(
-            stamping -> stamping.allows(stored(request).nextStamp(app(request), attempt.key())));
+            stamping -> stamping.allows(stored(request).nextStamp(request.app(), attempt.key())));
   }
 
-  private DataStep put(
-      AuthenticatedRequest<AppCaller> request,
-      DataWriteRequest write,
-      byte[] sealed,
-      Stamping stamping) {
+  private DataStep put(AppRequest request, WriteAttempt write, byte[] sealed, Stamping stamping) {
     RecordsUnderSecret stored = stored(request);
-    AppId app = app(request);
+    AppId app = request.app();
     return new DataStep.Write(
         new Write(
             app,
@@ -346,39 +332,38 @@ public class AppData {
             write.writeConcern(),
             () -> Optional.of(stored.put(app, write.key(), sealed, write.ttlMs(), stamping)),
             stamping.latestMs(),
-            () -> WriteAttempt.of(write).earlierSeals(values, request.secret(), app)),
-        done -> written(app, done.orElseThrow()));
+            () -> write.earlierSeals(values, request.secret(), app)),
+        done -> written(request, done.orElseThrow()));
   }
 
-  private static DataStep written(AppId app, Replicated done) {
-    return new DataStep.Done(Json.tree(DataWriteResponse.of(app, done.record(), done.replicas())));
+  private static DataStep written(AppRequest request, Replicated done) {
+    return new DataStep.Done(ConditionalData.written(request, done.record(), done.replicas()));
   }
 
   /**
-   * Deletes what a {@link DataDeleteRequest} names; returns once enough members hold the deletion.
-   * Repeated while no majority holds it, it is a deletion again.
+   * Deletes the request's key; returns once enough members hold the deletion. Repeated while no
+   * majority holds it, it is a deletion again.
    *
    * @throws KmsException NOT_FOUND where it is known that it has no value, BAD_REQUEST; CONFLICT
    *     and UNAVAILABLE as {@link #write}
    * @throws UndecidedException where that can't be said now
    */
-  JsonNode delete(AuthenticatedRequest<AppCaller> request) {
+  JsonNode delete(AppRequest request) {
     return steps.run(request, beginDelete(request));
   }
 
   /** Returns the first step of {@link #delete}. */
-  DataStep beginDelete(AuthenticatedRequest<AppCaller> request) {
+  DataStep beginDelete(AppRequest request) {
     requireWriteRight(request);
-    DataDeleteRequest asked = DataDeleteRequest.of(new Fields(request.body()));
-    DataDeleteRequest deletion = request.grant().map(asked::ofHolder).orElse(asked);
+    WriteAttempt asked = WriteAttempt.ofDeletion(request.fields());
+    WriteAttempt deletion = request.grant().map(asked::ofHolder).orElse(asked);
     if (deletion.key().startsWith(ErasableKeys.PREFIX)) {
       request.audit().alsoAs("erasable_key.delete");
     } else if (deletion.key().equals(AdminList.KEY)) {
       request.audit().detail("admins: the owner");
     }
     request.requireChain("a deletion");
-    Optional<Stamping> plain =
-        plainStamping(request, WriteAttempt.of(deletion), deletion.writeConcern());
+    Optional<Stamping> plain = plainStamping(request, deletion);
     if (plain.isEmpty()) {
       return new DataStep.Claim(
           conditional.deletion(request, deletion),
@@ -401,10 +386,7 @@ public class AppData {
 
   /** What another member had is here now, unless something ended it meanwhile. */
   private DataStep deleteFound(
-      AuthenticatedRequest<AppCaller> request,
-      DataDeleteRequest deletion,
-      Stamping stamping,
-      Optional<DataRecord> found) {
+      AppRequest request, WriteAttempt deletion, Stamping stamping, Optional<DataRecord> found) {
     if (found.isEmpty()) {
       throw noValue();
     }
@@ -418,12 +400,9 @@ public class AppData {
   }
 
   private DataStep deleteHere(
-      AuthenticatedRequest<AppCaller> request,
-      DataDeleteRequest deletion,
-      Stamping stamping,
-      Supplier<DataStep> ifAbsent) {
+      AppRequest request, WriteAttempt deletion, Stamping stamping, Supplier<DataStep> ifAbsent) {
     RecordsUnderSecret stored = stored(request);
-    AppId app = app(request);
+    AppId app = request.app();
     String key = deletion.key();
     return new DataStep.Write(
         new Write(
@@ -440,23 +419,22 @@ public class AppData {
                 : ifAbsent.get());
   }
 
-  private static JsonNode deleted(
-      AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion, int replicas) {
-    return Json.tree(new DataDeleteResponse(app(request).value(), deletion.key(), true, replicas));
+  private static JsonNode deleted(AppRequest request, WriteAttempt deletion, int replicas) {
+    return request
+        .response()
+        .put("key", deletion.key())
+        .put("deleted", true)
+        .put("replicas", replicas);
   }
 
   /** Before the rest of a request is checked, so that the event of a refusal names the key. */
-  private static void audited(AuthenticatedRequest<AppCaller> request, String key) {
+  private static void audited(AppRequest request, String key) {
     request.audit().target(Target.key(key));
   }
 
   /** The records that the secret of the request's permit opens, and no others. */
-  private RecordsUnderSecret stored(AuthenticatedRequest<AppCaller> request) {
+  private RecordsUnderSecret stored(AppRequest request) {
     return store.under(request.secret().hash());
-  }
-
-  private static AppId app(AuthenticatedRequest<AppCaller> request) {
-    return request.caller().appId();
   }
 
   private static KmsException noValue() {

@@ -4,18 +4,16 @@ import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
 
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.grant.Right;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.SecretMeters;
 import io.novakms.metrics.SecretMeters.Operation;
-import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.PolicyHash;
 import io.novakms.model.SecretName;
-import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -50,13 +48,13 @@ public class AppSecrets {
     this.meters = metrics.secrets();
   }
 
-  JsonNode set(AuthenticatedRequest<AppCaller> request) {
+  JsonNode set(AppRequest request) {
     Write write = new Write(request);
     return write.response(data.steps().run(request, write.begin()));
   }
 
   /** Stores the entries of {@code secrets} as {@link #set} does, in shared rounds. */
-  JsonNode setAll(AuthenticatedRequest<AppCaller> request) {
+  JsonNode setAll(AppRequest request) {
     List<JsonNode> entries = entries(request.body().path("secrets"));
     request.countAs(OperationCost.requests(OperationCost.ORDINARY * entries.size()));
     // The entries have events of their own.
@@ -75,7 +73,7 @@ public class AppSecrets {
     return entries;
   }
 
-  private JsonNode writeAll(AuthenticatedRequest<AppCaller> request, List<JsonNode> entries) {
+  private JsonNode writeAll(AppRequest request, List<JsonNode> entries) {
     List<Write> writes =
         entries.stream()
             .map(entry -> new Write(request.operation(entry, "secret.set", request::reserveTexts)))
@@ -84,9 +82,8 @@ public class AppSecrets {
     writes.forEach(write -> steps.add(write::begin));
     Iterator<Attempt<JsonNode>> attempts = data.steps().runAll(request, steps).iterator();
 
-    ObjectNode response = JsonNodeFactory.instance.objectNode();
-    ArrayNode results =
-        response.put("app_id", request.caller().appId().value()).putArray("results");
+    ObjectNode response = request.response();
+    ArrayNode results = response.putArray("results");
     for (Write write : writes) {
       Attempt<JsonNode> written = attempts.next();
       results.add(
@@ -98,10 +95,10 @@ public class AppSecrets {
 
   /** The write of one secret. */
   private final class Write {
-    private final AuthenticatedRequest<AppCaller> request;
+    private final AppRequest request;
     private Optional<PolicyHash> policy = Optional.empty();
 
-    Write(AuthenticatedRequest<AppCaller> request) {
+    Write(AppRequest request) {
       this.request = request;
     }
 
@@ -124,24 +121,24 @@ public class AppSecrets {
     }
   }
 
-  JsonNode delete(AuthenticatedRequest<AppCaller> request) {
+  JsonNode delete(AppRequest request) {
     return withName(request, data.delete(request.withBody(withKey(request))), Operation.DELETE);
   }
 
-  JsonNode list(AuthenticatedRequest<AppCaller> request) {
+  JsonNode list(AppRequest request) {
     request.require(Right.Kind.INSPECT, "");
-    Fields fields = new Fields(request.body());
+    Fields fields = request.fields();
     int limit = (int) fields.number("limit", MAX_PAGE, 1, 10L * MAX_PAGE);
     int count = Math.min(limit, MAX_PAGE);
     Optional<String> after = Optional.of(SecretName.KEY_PREFIX + fields.text("after", ""));
-    AppId app = request.caller().appId();
+
     KeyLists.Keys listed =
         data.lists().keys(request, SecretName.KEY_PREFIX, after, count + 1, ReadMode.DEFAULT);
     List<String> found = listed.all();
     List<String> keys = found.subList(0, Math.min(count, found.size()));
     request.reserveTexts(keys.stream().mapToLong(key -> key.length() + ENTRY_BYTES).sum());
 
-    ObjectNode page = JsonNodeFactory.instance.objectNode().put("app_id", app.value());
+    ObjectNode page = request.response();
     page.put("complete", listed.isComplete()).put("takes_batches", true);
     ArrayNode secrets = page.putArray("secrets");
     for (DataRecord record : data.lists().records(request, keys)) {
@@ -157,14 +154,13 @@ public class AppSecrets {
   }
 
   /** Returns a copy of the body with the secret's key, whatever key the request may name. */
-  private static ObjectNode withKey(AuthenticatedRequest<AppCaller> request) {
+  private static ObjectNode withKey(AppRequest request) {
     String key = name(request.body()).key();
     ObjectNode body = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) request.body());
     return body.put("key", key);
   }
 
-  private ObjectNode withName(
-      AuthenticatedRequest<AppCaller> request, JsonNode response, Operation counted) {
+  private ObjectNode withName(AppRequest request, JsonNode response, Operation counted) {
     meters.count(counted);
     return ((ObjectNode) response).put("name", name(request.body()).text()).without("key");
   }

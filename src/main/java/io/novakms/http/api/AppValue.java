@@ -2,10 +2,9 @@ package io.novakms.http.api;
 
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.ConflictException;
-import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import java.util.Arrays;
 import java.util.Optional;
@@ -27,22 +26,20 @@ record AppValue(byte[] plain, long updatedAtMs, String version) {
    *
    * @throws io.novakms.model.KmsException where there is no memory for it
    */
-  static AppValue open(
-      AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+  static AppValue open(AppRequest request, DataRecord record, StoredValues values) {
     request.reserveTexts(record.ciphertextBytes());
     return new AppValue(
         plain(request, record, values), record.updatedAtMs(), record.valueVersion());
   }
 
   /** Returns whether a secret's {@code record} has a policy. It keeps no copy of the value. */
-  static boolean isSecretWithPolicy(
-      AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+  static boolean isSecretWithPolicy(AppRequest request, DataRecord record, StoredValues values) {
     return inspect(plain(request, record, values), CiphertextHeader::isSecretWithPolicy);
   }
 
   /** Returns the header of a secret's {@code record}; empty if the secret has no policy. */
   static Optional<CiphertextHeader> policyHeader(
-      AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+      AppRequest request, DataRecord record, StoredValues values) {
     return inspect(plain(request, record, values), CiphertextHeader::of);
   }
 
@@ -54,11 +51,9 @@ record AppValue(byte[] plain, long updatedAtMs, String version) {
     }
   }
 
-  private static byte[] plain(
-      AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+  private static byte[] plain(AppRequest request, DataRecord record, StoredValues values) {
     request.work().add(Unit.BYTE, OPENING_BYTES + record.ciphertextBytes());
-    return values.open(
-        request.secret().keys().dataKey(request.caller().appId()), record.ciphertext());
+    return values.open(request.secret().keys().dataKey(request.app()), record.ciphertext());
   }
 
   /** That a request does not start from this value; {@code why} says what was wrong. */

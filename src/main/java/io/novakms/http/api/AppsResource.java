@@ -9,7 +9,6 @@ import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.registry.AppCaller;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -150,12 +149,12 @@ public class AppsResource {
   }
 
   private Response answerAdmin(
-      HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
+      HttpServletRequest request, String id, String action, Handler handler) {
     return answer(request, app(id), action, admins::require, handler);
   }
 
   private Response answerManager(
-      HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
+      HttpServletRequest request, String id, String action, Handler handler) {
     return answer(request, app(id), action, admins::requireManager, handler);
   }
 
@@ -165,11 +164,11 @@ public class AppsResource {
       AppId app,
       String action,
       PersonGuard.Permission permission,
-      Handler<AppCaller> handler) {
+      Handler handler) {
     if (request.getHeader(GrantToken.HEADER) == null) {
       return guard.answerAppAdmin(request, action, app, permission, handler);
     }
-    Handler<AppCaller> ofApp =
+    Handler ofApp =
         holder -> {
           if (holder.grant().filter(grant -> grant.app().equals(app)).isEmpty()) {
             throw NotGrantedException.never("a request for another app than its own");

@@ -2,11 +2,11 @@ package io.novakms.http.api;
 
 import io.novakms.attestation.EnclaveKey;
 import io.novakms.auth.RateLimitedException;
+import io.novakms.auth.ResponseSigner;
 import io.novakms.auth.ResponseSigner.AttestedKey;
 import io.novakms.http.guard.BodyLimit;
 import io.novakms.http.guard.InboundRequest;
 import io.novakms.http.guard.PubliclyLimited;
-import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -37,7 +37,7 @@ public class AttestationResource {
   private static final BodyLimit LIMIT =
       new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, the limit for an attestation request");
 
-  private final RequestGuard guard;
+  private final ResponseSigner signer;
   private final AtomicInteger underWay = new AtomicInteger();
 
   /** For the container's proxy, which calls no method of it. */
@@ -45,10 +45,10 @@ public class AttestationResource {
     this(null);
   }
 
-  /** A resource that proves what the node behind {@code guard} runs. */
+  /** A resource that proves what the node of {@code signer} runs. */
   @Inject
-  public AttestationResource(RequestGuard guard) {
-    this.guard = guard;
+  public AttestationResource(ResponseSigner signer) {
+    this.signer = signer;
   }
 
   /** A fresh attestation document; whether the gate is open does not matter. */
@@ -81,7 +81,7 @@ public class AttestationResource {
   }
 
   private AttestedKey proof(byte[] nonce) {
-    return guard
+    return signer
         .attestation(nonce)
         .orElseThrow(
             () ->

@@ -1,16 +1,14 @@
 package io.novakms.http.api;
 
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Fields;
-import io.novakms.http.message.Json;
 import io.novakms.metrics.BatchOperation;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
-import io.novakms.registry.AppCaller;
 import jakarta.ws.rs.core.Response;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -27,15 +25,11 @@ import tools.jackson.databind.node.ObjectNode;
  * Executes the operations of a batch with the handlers of the single requests. Each operation has
  * its own result and its own audit event. Thread-safe.
  */
-final class BatchOperations {
+record BatchOperations(AppData data, KeyOperations keys, NodeMetrics metrics) {
   /** The size of a result apart from the value that it returns and the fields that it echoes. */
   private static final int RESULT_BYTES = 256;
 
   private static final String STATUS = "status";
-
-  private final AppData data;
-  private final KeyOperations keys;
-  private final NodeMetrics metrics;
 
   /** The groups of a batch's operations, in the order in which they run. */
   private enum Phase {
@@ -44,7 +38,7 @@ final class BatchOperations {
     PUBLIC_KEYS
   }
 
-  private record Single(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
+  private record Single(BatchOperation operation, AppRequest request) {
     Phase phase() {
       return switch (operation) {
         case DERIVE, GET, PUT, DELETE, MESSAGE_KEY -> Phase.VALUES_AND_DERIVED_KEYS;
@@ -54,31 +48,26 @@ final class BatchOperations {
     }
   }
 
-  BatchOperations(AppData data, KeyOperations keys, NodeMetrics metrics) {
-    this.data = data;
-    this.keys = keys;
-    this.metrics = metrics;
-  }
-
   /**
    * Returns {@code {app_id, results}}.
    *
    * @throws KmsException if there is no memory for the results, the app's other batches leave no
    *     room for its writes, or too many requests are waiting. Nothing has changed then
    */
-  JsonNode execute(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
+  JsonNode execute(AppRequest request) {
+    BatchRequest batch = BatchRequest.of(request.body());
+    request.countAs(batch.cost());
+    keys.images().accept(request);
+    // The operations have events of their own.
+    request.audit().onlyFailures();
     return inTurn(
         data, request, batch.entries().size(), batch.writes(), () -> runAll(request, batch));
   }
 
   /** Runs the {@code work} of a batch of any kind, or refuses it as {@link #execute} does. */
   static JsonNode inTurn(
-      AppData data,
-      AuthenticatedRequest<AppCaller> request,
-      int operations,
-      int writes,
-      Supplier<JsonNode> work) {
-    AppId app = request.caller().appId();
+      AppData data, AppRequest request, int operations, int writes, Supplier<JsonNode> work) {
+    AppId app = request.app();
     request.allowEveryGrant();
     // Reserved first, because the result of an executed write must never be dropped.
     request.reserveTexts((long) RESULT_BYTES * operations);
@@ -94,7 +83,7 @@ final class BatchOperations {
                     data.batches().retryAfter(app)));
   }
 
-  private JsonNode runAll(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
+  private JsonNode runAll(AppRequest request, BatchRequest batch) {
     ReadAllowance reads = new ReadAllowance(data.maxResponseBytes(), request::reserveTexts);
     List<Single> singles = new ArrayList<>();
     for (BatchRequest.Entry entry : batch.entries()) {
@@ -114,9 +103,8 @@ final class BatchOperations {
       attempts.put(phase, run(phase, request, due).iterator());
     }
 
-    ObjectNode response = JsonNodeFactory.instance.objectNode();
-    ArrayNode results =
-        response.put("app_id", request.caller().appId().value()).putArray("results");
+    ObjectNode response = request.response();
+    ArrayNode results = response.putArray("results");
     int worst = 0;
     for (Single single : singles) {
       ObjectNode result = result(attempts.get(single.phase()).next(), single.request().audit());
@@ -127,12 +115,11 @@ final class BatchOperations {
     }
     metrics.batches().countBatch();
     metrics.requests().countIfFailed(worst);
-    metrics.appLoads().addBatch(request.caller().appId(), batch.cost(), worst);
+    metrics.appLoads().addBatch(request.app(), batch.cost(), worst);
     return response;
   }
 
-  private List<Attempt<JsonNode>> run(
-      Phase phase, AuthenticatedRequest<AppCaller> request, List<Single> singles) {
+  private List<Attempt<JsonNode>> run(Phase phase, AppRequest request, List<Single> singles) {
     if (phase == Phase.SIGNATURES) {
       // Together, so that the charges of one key share one write of its ledger.
       return keys.signAll(request, singles.stream().map(Single::request).toList());
@@ -142,11 +129,11 @@ final class BatchOperations {
     return data.steps().runAll(request, operations);
   }
 
-  private DataStep firstStep(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
+  private DataStep firstStep(BatchOperation operation, AppRequest request) {
     return switch (operation) {
       case DERIVE -> new DataStep.Done(keys.derive(request));
       case PUBLIC_KEY ->
-          new Fields(request.body()).flag("usage")
+          request.fields().flag("usage")
               ? new DataStep.Alone(() -> keys.publicKey(request))
               : new DataStep.Done(keys.publicKey(request));
       case SIGN -> throw new IllegalArgumentException("signatures have a phase of their own");
@@ -154,7 +141,7 @@ final class BatchOperations {
       case PUT -> data.beginWrite(request);
       case DELETE -> data.beginDelete(request);
       case GET -> {
-        Fields fields = new Fields(request.body());
+        Fields fields = request.fields();
         yield data.beginRead(request, fields.text("key"), ReadMode.of(fields));
       }
     };
@@ -175,14 +162,9 @@ final class BatchOperations {
       JsonNode response = attempt.get();
       audit.handled();
       return result(Response.Status.OK.getStatusCode(), response);
-    } catch (KmsException e) {
-      audit.refused(e);
-      Response refusal = Errors.answer(e);
-      return result(refusal.getStatus(), Errors.bodyInEnvelope(refusal, e));
     } catch (RuntimeException e) {
-      audit.failed();
-      Response fault = Errors.fault(e);
-      return result(fault.getStatus(), Json.tree(fault.getEntity()));
+      audit.failed(e);
+      return result(Errors.answer(e).getStatus(), Errors.bodyInEnvelope(e));
     }
   }
 

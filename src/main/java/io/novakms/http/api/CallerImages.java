@@ -3,7 +3,7 @@ package io.novakms.http.api;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.auth.AttestedCallers;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
@@ -20,17 +20,17 @@ record CallerImages(AttestedCallers callers) {
    *
    * @throws KmsException if the proof is malformed or invalid
    */
-  void accept(AuthenticatedRequest<AppCaller> request) {
-    new Fields(request.body()).object("attestation").ifPresent(proof -> accept(request, proof));
+  void accept(AppRequest request) {
+    request.fields().object("attestation").ifPresent(proof -> accept(request, proof));
   }
 
-  private void accept(AuthenticatedRequest<AppCaller> request, Fields proof) {
+  private void accept(AppRequest request, Fields proof) {
     request.refuseHolder("an attestation");
     byte[] document =
         proof.bytes("document", AttestationVerifier.MAX_BYTES, "the size of an attestation");
     String signature = proof.text("signature");
     request.countAs(REQUESTS_PER_PROOF);
-    callers.prove(request.caller().wallet(), request.caller().key(), document, signature);
+    callers.prove(request.wallet(), request.caller().key(), document, signature);
   }
 
   /**

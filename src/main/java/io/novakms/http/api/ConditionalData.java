@@ -4,15 +4,12 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.grant.Right;
 import io.novakms.grant.Rights;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.ConflictException;
-import io.novakms.http.message.Json;
-import io.novakms.model.AppId;
 import io.novakms.model.Majority;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Members;
-import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.claim.Condition;
@@ -22,32 +19,19 @@ import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.claim.Outcome;
 import java.util.Arrays;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes of apps that start from what is there (protocol, section 6, "Conditional writes"), and the
  * keys that are written once: there a plain write counts as one that creates the value, and the
  * same value again is no conflict.
+ *
+ * @param catchUp knows the members
+ * @param settings say which keys are written once
  */
-final class ConditionalData {
-  private final ConditionalWrites writes;
-  private final CatchUp catchUp;
-  private final StoredValues values;
-  private final KmsConfig.Writes settings;
-
-  /**
-   * Such writes.
-   *
-   * @param catchUp knows the members
-   * @param values seals and opens
-   * @param settings say which keys are written once
-   */
-  ConditionalData(
-      ConditionalWrites writes, CatchUp catchUp, StoredValues values, KmsConfig.Writes settings) {
-    this.writes = writes;
-    this.catchUp = catchUp;
-    this.values = values;
-    this.settings = settings;
-  }
+record ConditionalData(
+    ConditionalWrites writes, CatchUp catchUp, StoredValues values, KmsConfig.Writes settings) {
 
   /** Whether a value under {@code key} is written once: all members heed that, too. */
   boolean isWrittenOnce(String key) {
@@ -58,16 +42,14 @@ final class ConditionalData {
    * Returns whether a write without a condition depends on the present value. Beside members that
    * take no part in claims, only this node's copy can show that a secret has a policy.
    */
-  boolean needsClaim(
-      AuthenticatedRequest<AppCaller> request, DataWriteRequest write, RecordsUnderSecret stored) {
+  boolean needsClaim(AppRequest request, WriteAttempt write, RecordsUnderSecret stored) {
     return isWrittenOnce(write.key())
         || (write.keepsPolicy()
             && (writes.unable().isEmpty()
-                || dropsPolicy(request, write, stored.get(app(request), write.key()))));
+                || dropsPolicy(request, write, stored.get(request.app(), write.key()))));
   }
 
-  private boolean dropsPolicy(
-      AuthenticatedRequest<AppCaller> request, DataWriteRequest write, Optional<DataRecord> live) {
+  private boolean dropsPolicy(AppRequest request, WriteAttempt write, Optional<DataRecord> live) {
     return write.keepsPolicy()
         && live.isPresent()
         && AppValue.isSecretWithPolicy(request, live.get(), values);
@@ -77,16 +59,16 @@ final class ConditionalData {
    * Returns whether {@code once} applies to an unconditional write. It needs claims, so it does not
    * apply beside members that lack them, or to a write that waits for less than a majority.
    */
-  boolean honoursOnce(Preconditions conditions, WriteConcern asked) {
-    return conditions.once().isPresent()
-        && settings.concern().atLeast(asked).compareTo(WriteConcern.MAJORITY) >= 0
+  boolean honoursOnce(WriteAttempt write) {
+    return write.conditions().once().isPresent()
+        && settings.concern().atLeast(write.writeConcern()).compareTo(WriteConcern.MAJORITY) >= 0
         && writes.unable().isEmpty();
   }
 
   /** The value under {@code key} that a majority of the members has decided. */
-  Optional<AppValue> read(AuthenticatedRequest<AppCaller> request, String key) {
+  Optional<AppValue> read(AppRequest request, String key) {
     return writes
-        .read(request.secret(), app(request), key)
+        .read(request.secret(), request.app(), key)
         .map(record -> AppValue.open(request, record, values));
   }
 
@@ -94,7 +76,7 @@ final class ConditionalData {
    * The address that belongs under {@code key}, which has no value, where the private key of a
    * {@link RuntimeWallet} is beside it. It has the time and the version of that.
    */
-  Optional<AppValue> address(AuthenticatedRequest<AppCaller> request, String key) {
+  Optional<AppValue> address(AppRequest request, String key) {
     return RuntimeWallet.privateKeyOf(key)
         .filter(name -> isWrittenOnce(key) && request.has(Rights.toRead(name)))
         .flatMap(name -> read(request, name))
@@ -111,11 +93,7 @@ final class ConditionalData {
    *
    * @param heldBytes the size of the key's present record
    */
-  DataStep write(
-      AuthenticatedRequest<AppCaller> request,
-      DataWriteRequest write,
-      byte[] sealed,
-      int heldBytes) {
+  DataStep write(AppRequest request, WriteAttempt write, byte[] sealed, int heldBytes) {
     if (RuntimeWallet.privateKeyOf(write.key()).isEmpty()) {
       return claim(request, write, sealed, heldBytes);
     }
@@ -131,21 +109,17 @@ final class ConditionalData {
   }
 
   private DataStep.Claim claim(
-      AuthenticatedRequest<AppCaller> request,
-      DataWriteRequest write,
-      byte[] sealed,
-      int heldBytes) {
-    WriteAttempt attempt = WriteAttempt.of(write);
+      AppRequest request, WriteAttempt write, byte[] sealed, int heldBytes) {
     Preconditions conditions = write.conditions();
     boolean creates = !conditions.isConditional() && settings.isCreateOnly(write.key());
     Condition condition = creates ? Condition.ABSENT : conditions.condition();
     // Where a wallet has its private key and no address yet, there is one that it can get.
     Optional<AppValue> other =
         address(request, write.key())
-            .filter(address -> !Arrays.equals(address.plain(), write.value()));
+            .filter(address -> !Arrays.equals(address.plain(), write.plain()));
     return new DataStep.Claim(
         new ConditionalWrite(
-            app(request),
+            request.app(),
             write.key(),
             live ->
                 condition.holds(live)
@@ -154,27 +128,23 @@ final class ConditionalData {
             Optional.of(new SealedValue(sealed, write.ttlMs())),
             conditions.id(),
             settings.concern().atLeast(write.writeConcern()),
-            attempt
+            write
                 .identity(creates)
-                .with(attempt.earlierSeals(values, request.secret(), app(request)))),
+                .with(write.earlierSeals(values, request.secret(), request.app()))),
         heldBytes,
-        outcome -> Json.tree(response(request, write, creates, other, outcome)));
+        outcome -> response(request, write, creates, other, outcome));
   }
 
-  private DataWriteResponse response(
-      AuthenticatedRequest<AppCaller> request,
-      DataWriteRequest write,
+  private JsonNode response(
+      AppRequest request,
+      WriteAttempt write,
       boolean creates,
       Optional<AppValue> other,
       Outcome outcome) {
     return switch (outcome) {
       case Outcome.Written written ->
-          new DataWriteResponse(
-              app(request).value(),
-              write.key(),
-              written.updatedAtMs(),
-              written.replicas(),
-              written.version());
+          written(
+              request, write.key(), written.updatedAtMs(), written.replicas(), written.version());
       case Outcome.Expired gone ->
           throw conflict(gone.present(), false)
               .as(
@@ -186,9 +156,9 @@ final class ConditionalData {
     };
   }
 
-  private DataWriteResponse responseToConflict(
-      AuthenticatedRequest<AppCaller> request,
-      DataWriteRequest write,
+  private JsonNode responseToConflict(
+      AppRequest request,
+      WriteAttempt write,
       boolean creates,
       Optional<AppValue> other,
       Optional<DataRecord> there) {
@@ -201,8 +171,8 @@ final class ConditionalData {
     }
     // A caller that may not read the value could otherwise test guesses of it.
     boolean takesEqual = creates && request.has(Rights.toRead(write.key()));
-    if (takesEqual && there.filter(record -> holds(request, record, write.value())).isPresent()) {
-      return DataWriteResponse.of(app(request), there.get(), majority());
+    if (takesEqual && there.filter(record -> holds(request, record, write.plain())).isPresent()) {
+      return written(request, there.get(), majority());
     }
     throw there.isPresent() || other.isEmpty()
         ? conflict(there, creates)
@@ -211,22 +181,33 @@ final class ConditionalData {
             .conflict("the stored private key has a different address: write that address");
   }
 
-  private boolean holds(AuthenticatedRequest<AppCaller> request, DataRecord record, byte[] value) {
+  /** Returns the response to a write whose {@code record} is at {@code replicas} members. */
+  static JsonNode written(AppRequest request, DataRecord record, int replicas) {
+    return written(request, record.key(), record.updatedAtMs(), replicas, record.valueVersion());
+  }
+
+  private static JsonNode written(
+      AppRequest request, String key, long atMs, int replicas, String version) {
+    ObjectNode response = request.response().put("key", key).put("updated_at_ms", atMs);
+    return response.put("replicas", replicas).put("version", version);
+  }
+
+  private boolean holds(AppRequest request, DataRecord record, byte[] value) {
     return record.ciphertextBytes() == value.length + StoredValues.OVERHEAD_BYTES
         && Arrays.equals(AppValue.open(request, record, values).plain(), value);
   }
 
   /** Returns the write that deletes the key of {@code deletion}. */
-  ConditionalWrite deletion(AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion) {
+  ConditionalWrite deletion(AppRequest request, WriteAttempt deletion) {
     Preconditions conditions = deletion.conditions();
     return new ConditionalWrite(
-        app(request),
+        request.app(),
         deletion.key(),
         conditions.condition(),
         Optional.empty(),
         conditions.id(),
         settings.concern().atLeast(deletion.writeConcern()),
-        WriteAttempt.of(deletion).identity(false));
+        deletion.identity(false));
   }
 
   /**
@@ -270,9 +251,5 @@ final class ConditionalData {
                 + "try again",
         there.get().valueVersion(),
         there.get().updatedAtMs());
-  }
-
-  private static AppId app(AuthenticatedRequest<AppCaller> request) {
-    return request.caller().appId();
   }
 }

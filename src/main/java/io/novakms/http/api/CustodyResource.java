@@ -140,7 +140,7 @@ public class CustodyResource {
       origins.learn(offer.file().cluster().secretHash(), OriginRecord.listIn(opened.body()));
       audit(audit, offer, verdict);
     } catch (KmsException e) {
-      audit.refused(e);
+      audit.failed(e);
       return bindings.refusal(binding, giver, opened.field(), e).build();
     }
     return Response.ok(

@@ -2,11 +2,10 @@ package io.novakms.http.api;
 
 import io.novakms.auth.ChannelRoute;
 import io.novakms.http.exchange.Deferral;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RouteTemplate;
 import io.novakms.metrics.NodeMetrics;
-import io.novakms.registry.AppCaller;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -104,16 +103,14 @@ public class DataResource {
     return KeyInUri.isThere(request) ? "data.read" : "data.list";
   }
 
-  private JsonNode listOrRead(
-      AuthenticatedRequest<AppCaller> authenticated, HttpServletRequest request) {
+  private JsonNode listOrRead(AppRequest authenticated, HttpServletRequest request) {
     ReadMode mode = KeyInUri.mode(request);
     return KeyInUri.of(request)
         .map(key -> data.read(authenticated, key, mode))
         .orElseGet(() -> list(authenticated, request, mode));
   }
 
-  private JsonNode list(
-      AuthenticatedRequest<AppCaller> authenticated, HttpServletRequest request, ReadMode mode) {
+  private JsonNode list(AppRequest authenticated, HttpServletRequest request, ReadMode mode) {
     Optional<PageRequest> asked = PageRequest.of(request);
     if (asked.isEmpty()) {
       return data.lists().all(authenticated, mode);

@@ -1,11 +1,10 @@
 package io.novakms.http.api;
 
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Ticker;
-import io.novakms.registry.AppCaller;
 import io.novakms.sync.MemberWait;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
@@ -21,37 +20,19 @@ import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /** Runs the {@linkplain DataStep steps} of operations to their end. Thread-safe. */
-final class DataSteps {
+record DataSteps(
+    ReplicatedWrites writes,
+    ConditionalWrites claims,
+    FreshReads fresh,
+    AbsentReads absent,
+    OutdatedReads outdated,
+    Duration writeTimeout,
+    Ticker ticker) {
   /** Maximum size of the present records of claims that run together. It bounds their memory. */
   private static final int MAX_HELD_BYTES = 1 << 20;
 
-  private final ReplicatedWrites writes;
-  private final ConditionalWrites claims;
-  private final FreshReads fresh;
-  private final AbsentReads absent;
-  private final OutdatedReads outdated;
-  private final long timeoutNanos;
-  private final Ticker ticker;
-
-  DataSteps(
-      ReplicatedWrites writes,
-      ConditionalWrites claims,
-      FreshReads fresh,
-      AbsentReads absent,
-      OutdatedReads outdated,
-      Duration writeTimeout,
-      Ticker ticker) {
-    this.ticker = ticker;
-    this.claims = claims;
-    this.writes = writes;
-    this.fresh = fresh;
-    this.absent = absent;
-    this.outdated = outdated;
-    this.timeoutNanos = writeTimeout.toNanos();
-  }
-
   /** Runs the operation of a single request, and returns its response. */
-  JsonNode run(AuthenticatedRequest<AppCaller> request, DataStep first) {
+  JsonNode run(AppRequest request, DataStep first) {
     return runAll(request, List.of(() -> first)).get(0).get();
   }
 
@@ -63,8 +44,7 @@ final class DataSteps {
    * @return the response or the failure of each operation, in the same order
    * @throws KmsException if too many requests are waiting. No operation has changed anything then
    */
-  List<Attempt<JsonNode>> runAll(
-      AuthenticatedRequest<AppCaller> request, List<Supplier<DataStep>> operations) {
+  List<Attempt<JsonNode>> runAll(AppRequest request, List<Supplier<DataStep>> operations) {
     List<Progress> all = operations.stream().map(Progress::new).toList();
     if (all.stream().anyMatch(Progress::hasToWait)) {
       request.reserveWait();
@@ -91,7 +71,7 @@ final class DataSteps {
           steps ->
               absent.findAll(
                   request.secret(),
-                  request.caller().appId(),
+                  request.app(),
                   steps.stream().map(DataStep.Lookup::key).toList()),
           (step, found) -> step.next().apply(found));
     }
@@ -99,8 +79,7 @@ final class DataSteps {
     return all.stream().map(Progress::result).toList();
   }
 
-  private void readFresh(
-      AuthenticatedRequest<AppCaller> request, List<Progress> all, ReadMode mode) {
+  private void readFresh(AppRequest request, List<Progress> all, ReadMode mode) {
     List<Progress> reads =
         all.stream()
             .filter(one -> one.step instanceof DataStep.Fresh read && read.mode() == mode)
@@ -146,8 +125,8 @@ final class DataSteps {
    * Runs the operations that need quorum rounds, one group after another. It stops as soon as one
    * wait has timed out. Otherwise a batch could hold its thread for a hundred time-outs.
    */
-  private void runRemaining(
-      AuthenticatedRequest<AppCaller> request, List<Progress> all, long begun) {
+  private void runRemaining(AppRequest request, List<Progress> all, long begun) {
+    long timeoutNanos = writeTimeout.toNanos();
     long lastStart = begun;
     boolean isLate = false;
     for (List<Progress> group : groups(all)) {

@@ -61,18 +61,19 @@ public class DirectRoutes {
       KeyOperations keys,
       NodeMetrics metrics) {
     NonceResource nonce = new NonceResource(nonces, channels, limits);
+    KmsResource kms = new KmsResource(guard, values, keys, metrics);
     DataResource data = new DataResource(guard, values, metrics);
     add("GET", "/nonce", request -> Response.ok(nonce.nonce(request)).build());
-    add("POST", ChannelResource.PATH, guard::openChannel);
-    add("POST", "/kms/derive", new DeriveResource(guard, keys)::derive);
-    add("POST", "/kms/public-key", new PublicKeyResource(guard, keys)::publicKey);
-    add("POST", "/kms/sign", new SignResource(guard, keys)::sign);
-    add("POST", MessageKeyResource.PATH, new MessageKeyResource(guard, values, keys)::messageKey);
+    add("POST", "/kms/channel", kms::openChannel);
+    add("POST", "/kms/derive", kms::derive);
+    add("POST", "/kms/public-key", kms::publicKey);
+    add("POST", "/kms/sign", kms::sign);
+    add("POST", "/kms/message-key", kms::messageKey);
     add("GET", DataResource.PATH, data::get);
     readInChannel = new Route(DataResource.PATH, data::readInChannel);
     add("PUT", DataResource.PATH, data::put);
     add("DELETE", DataResource.PATH, data::delete);
-    add("POST", BatchResource.PATH, new BatchResource(guard, values, keys, metrics)::batch);
+    add("POST", "/kms/batch", kms::batch);
     readByPath = new Route(DataResource.BY_PATH, data::getByPath);
   }
 

@@ -4,7 +4,7 @@ import io.novakms.crypto.SigningKey;
 import io.novakms.grant.Grant;
 import io.novakms.grant.GrantToken;
 import io.novakms.grant.Rights;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.keys.Grants;
 import io.novakms.model.AppId;
@@ -13,7 +13,6 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretName;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -35,9 +34,9 @@ public class GrantRequests {
     this.grants = grants;
   }
 
-  JsonNode issue(AuthenticatedRequest<AppCaller> request) {
+  JsonNode issue(AppRequest request) {
     VerifiedSecret secret = request.secret();
-    Fields fields = new Fields(request.body());
+    Fields fields = request.fields();
     request.reserveTexts(2L * GrantToken.MAX_CHARS);
     Grants.Issued issued =
         grants.issue(

@@ -1,8 +1,8 @@
 package io.novakms.http.api;
 
+import io.novakms.auth.ResponseSigner;
 import io.novakms.auth.ResponseSigner.ProvenIdentity;
 import io.novakms.http.guard.PubliclyLimited;
-import io.novakms.http.guard.RequestGuard;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.node.NodeObserver;
@@ -30,7 +30,7 @@ public class IdentityResource {
 
   private static final Pattern BLOCKS = Pattern.compile("[0-9]{1,18}");
 
-  private final RequestGuard guard;
+  private final ResponseSigner signer;
   private final NodeObserver observer;
 
   /** Who this node is, proven by its wallet. */
@@ -41,10 +41,10 @@ public class IdentityResource {
     this(null, null);
   }
 
-  /** A resource that proves who the node behind {@code guard} is. */
+  /** A resource that proves who the node of {@code signer} is. */
   @Inject
-  public IdentityResource(RequestGuard guard, NodeObserver observer) {
-    this.guard = guard;
+  public IdentityResource(ResponseSigner signer, NodeObserver observer) {
+    this.signer = signer;
     this.observer = observer;
   }
 
@@ -61,7 +61,9 @@ public class IdentityResource {
           Kind.FORBIDDEN, "this node is registered: the registry has its wallet and teePubkey");
     }
     ProvenIdentity proven =
-        afterBlock == null ? guard.identity(nonce) : guard.removal(nonce, passed(afterBlock, now));
+        afterBlock == null
+            ? signer.identity(nonce)
+            : signer.removal(nonce, passed(afterBlock, now));
     return new IdentityResponse(
         proven.identity().wallet().address(),
         proven.identity().publicKey().hex(),

@@ -3,12 +3,11 @@ package io.novakms.http.api;
 import io.novakms.budget.BudgetExceededException;
 import io.novakms.budget.Ledgers;
 import io.novakms.budget.Spending;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.metrics.SignatureMeters;
 import io.novakms.model.Attempt;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Budget;
-import io.novakms.registry.AppCaller;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,10 +31,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
    * @param spending empty if the rule that allowed it charges no budget
    */
   record Withheld(
-      AuthenticatedRequest<AppCaller> request,
-      SignRequest asked,
-      ObjectNode response,
-      Optional<Spending> spending) {
+      AppRequest request, SignRequest asked, ObjectNode response, Optional<Spending> spending) {
     @Override
     public String toString() {
       return "Withheld[signature hidden]";
@@ -43,8 +39,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
   }
 
   /** Charges the signatures of one caller in their order, and returns the response to each. */
-  List<Attempt<JsonNode>> release(
-      AuthenticatedRequest<AppCaller> request, List<Attempt<Withheld>> signatures) {
+  List<Attempt<JsonNode>> release(AppRequest request, List<Attempt<Withheld>> signatures) {
     List<Spending> spendings =
         signatures.stream()
             .flatMap(signature -> signature.result().flatMap(Withheld::spending).stream())
@@ -55,7 +50,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
     Iterator<Attempt<Map<String, BigInteger>>> charges =
         request.isInGrace()
             ? Collections.emptyIterator()
-            : ledgers.charge(request.secret(), request.caller().appId(), spendings).iterator();
+            : ledgers.charge(request.secret(), request.app(), spendings).iterator();
     List<Attempt<JsonNode>> responses = new ArrayList<>();
     for (Attempt<Withheld> signature : signatures) {
       responses.add(Attempt.of(() -> release(signature.get(), charges)));
@@ -90,15 +85,10 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
   /**
    * Writes the maximum, the used amount and the remaining amount of each budget to {@code json}.
    */
-  void writeUsage(
-      AuthenticatedRequest<AppCaller> request,
-      Wallet address,
-      List<Budget> budgets,
-      ObjectNode json) {
+  void writeUsage(AppRequest request, Wallet address, List<Budget> budgets, ObjectNode json) {
     request.requireChain("to read a budget's usage");
     request.reserveWait();
-    Map<String, BigInteger> used =
-        ledgers.used(request.secret(), request.caller().appId(), address, budgets);
+    Map<String, BigInteger> used = ledgers.used(request.secret(), request.app(), address, budgets);
     for (Budget budget : budgets) {
       BigInteger amount = used.get(budget.name());
       json.putObject(budget.name())

@@ -6,16 +6,14 @@ import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.crypto.StoredValues;
 import io.novakms.grant.Right;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.RequestGuard.Handler;
-import io.novakms.http.message.Fields;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.KeyLocks;
 import io.novakms.keys.Revocations;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
 import io.novakms.model.Wallet;
-import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.usage.AppUse;
@@ -33,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -68,8 +65,8 @@ public class KeyListing {
     this.admins = admins;
   }
 
-  JsonNode list(AuthenticatedRequest<AppCaller> request) {
-    AppId app = request.caller().appId();
+  JsonNode list(AppRequest request) {
+    AppId app = request.app();
     request.require(Right.Kind.INSPECT, "");
     request.reserveWait();
     AppLocks appLocks = locks.read(request.secret(), app);
@@ -90,7 +87,7 @@ public class KeyListing {
       admins.requireActive(app);
     }
 
-    ObjectNode response = JsonNodeFactory.instance.objectNode().put("app_id", app.value());
+    ObjectNode response = request.response();
     Rows rows = new Rows(request, appLocks, use.lastUseOfNames(), response.putArray("keys"));
     rows.addKeys();
     stored.forEach(record -> rows.addSecret(record, values));
@@ -110,11 +107,11 @@ public class KeyListing {
    * Returns {@code revoke}, whose response then says in {@code listed} whether a grant has the
    * revoked name. The field is absent if that is unknown, or if all grants were revoked.
    */
-  Handler<AppCaller> checkingName(Handler<AppCaller> revoke) {
+  Handler checkingName(Handler revoke) {
     return request -> {
       ObjectNode response = (ObjectNode) revoke.answer(request);
-      String name = new Fields(request.body()).text("name");
-      AppId app = request.caller().appId();
+      String name = request.fields().text("name");
+      AppId app = request.app();
       if (!name.equals(Revocations.ALL)) {
         poll.of(request.secret(), app)
             .hasGrant(app, name)
@@ -156,10 +153,7 @@ public class KeyListing {
 
   /** Writes the rows of one response into {@code rows}. */
   private record Rows(
-      AuthenticatedRequest<AppCaller> request,
-      AppLocks locks,
-      Map<UsedName, Instant> used,
-      ArrayNode rows) {
+      AppRequest request, AppLocks locks, Map<UsedName, Instant> used, ArrayNode rows) {
     void addKeys() {
       used.keySet().stream()
           .filter(name -> name.kind() != Kind.SECRET && !name.kind().isGrant())
@@ -205,7 +199,7 @@ public class KeyListing {
           || key.generation() > secret.generation()) {
         return Optional.empty();
       }
-      AppId app = request.caller().appId();
+      AppId app = request.app();
       KeyDerivation keys = secret.keys(key.generation());
       try (SigningKey signing =
           key.policy().isPresent()

@@ -1,13 +1,12 @@
 package io.novakms.http.api;
 
 import io.novakms.grant.Rights;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.KeyText;
@@ -19,12 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Lists the keys of an app, all at once or in pages. Thread-safe. */
-final class KeyLists {
+record KeyLists(DataStore store, Repair repair, FreshReads fresh, int maxPageBytes) {
   /** Two quotes and a comma. */
   private static final int JSON_PUNCTUATION = 3;
 
@@ -40,11 +37,6 @@ final class KeyLists {
 
   /** Listing and checking one key takes about as long as this many comparisons of a policy. */
   private static final int KEY_COMPARISONS = 20;
-
-  private final DataStore store;
-  private final Repair repair;
-  private final FreshReads fresh;
-  private final int maxPageBytes;
 
   /**
    * Keys in the order of their bytes.
@@ -65,19 +57,12 @@ final class KeyLists {
     }
   }
 
-  KeyLists(DataStore store, Repair repair, FreshReads fresh, int maxPageBytes) {
-    this.fresh = fresh;
-    this.store = store;
-    this.repair = repair;
-    this.maxPageBytes = maxPageBytes;
-  }
-
   /**
    * Returns all keys that have a value.
    *
    * @throws KmsException TOO_LARGE if the node's memory can never hold the response
    */
-  JsonNode all(AuthenticatedRequest<AppCaller> request, ReadMode mode) {
+  JsonNode all(AppRequest request, ReadMode mode) {
     Keys listed = readable(request, "", Optional.empty(), WHOLE, mode);
     List<String> keys = listed.all().stream().sorted().toList();
     long chars = keys.stream().mapToLong(String::length).sum();
@@ -91,7 +76,7 @@ final class KeyLists {
   }
 
   /** Returns one page. It has at least one key if any is left, so that paging always ends. */
-  JsonNode page(AuthenticatedRequest<AppCaller> request, PageRequest asked, ReadMode mode) {
+  JsonNode page(AppRequest request, PageRequest asked, ReadMode mode) {
     // One key more than the limit shows whether another page follows.
     Keys listed = readable(request, asked.prefix(), asked.after(), asked.limit() + 1, mode);
     List<String> found = listed.all();
@@ -113,11 +98,7 @@ final class KeyLists {
 
   /** As {@link #keys}, but a holder gets at least {@code limit} of those that it may read. */
   private Keys readable(
-      AuthenticatedRequest<AppCaller> request,
-      String prefix,
-      Optional<String> after,
-      int limit,
-      ReadMode mode) {
+      AppRequest request, String prefix, Optional<String> after, int limit, ReadMode mode) {
     if (request.grant().isEmpty()) {
       return keys(request, prefix, after, limit, mode);
     }
@@ -145,12 +126,7 @@ final class KeyLists {
   /**
    * Returns the first {@code limit} keys that start with {@code prefix} and follow {@code after}.
    */
-  Keys keys(
-      AuthenticatedRequest<AppCaller> request,
-      String prefix,
-      Optional<String> after,
-      int limit,
-      ReadMode mode) {
+  Keys keys(AppRequest request, String prefix, Optional<String> after, int limit, ReadMode mode) {
     if (mode == ReadMode.CONSISTENT) {
       request.requireChain("a consistent list");
     }
@@ -172,7 +148,7 @@ final class KeyLists {
     }
     // Asked before the keys are read, because the records that complete the store arrive first.
     boolean isComplete = !request.isInGrace() && repair.isComplete();
-    AppId app = request.caller().appId();
+    AppId app = request.app();
     List<String> own =
         limit == WHOLE
             ? stored(request).keys(app)
@@ -181,20 +157,18 @@ final class KeyLists {
   }
 
   /** Returns the live records of keys that were just listed, as recent as a default read's. */
-  List<DataRecord> records(AuthenticatedRequest<AppCaller> request, List<String> keys) {
+  List<DataRecord> records(AppRequest request, List<String> keys) {
     Stream<Optional<DataRecord>> records =
         fresh.isAvailable()
             ? fresh.readAll(ReadMode.DEFAULT.reader(request), keys).stream()
                 .map(result -> result.get().live())
-            : keys.stream().map(key -> stored(request).get(request.caller().appId(), key));
+            : keys.stream().map(key -> stored(request).get(request.app(), key));
     return records.flatMap(Optional::stream).toList();
   }
 
-  private static ObjectNode response(AuthenticatedRequest<AppCaller> request, List<String> keys) {
-    ObjectNode response = JsonNodeFactory.instance.objectNode();
-    response.put("app_id", request.caller().appId().value());
-    ArrayNode array = response.putArray("keys");
-    keys.forEach(array::add);
+  private static ObjectNode response(AppRequest request, List<String> keys) {
+    ObjectNode response = request.response();
+    keys.forEach(response.putArray("keys")::add);
     return response.put("count", keys.size());
   }
 
@@ -220,7 +194,7 @@ final class KeyLists {
         cause);
   }
 
-  private RecordsUnderSecret stored(AuthenticatedRequest<AppCaller> request) {
+  private RecordsUnderSecret stored(AppRequest request) {
     return store.under(request.secret().hash());
   }
 }

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.audit.SignatureFacts;
 import io.novakms.auth.AttestedCallers;
 import io.novakms.budget.Ledgers;
 import io.novakms.budget.Spending;
@@ -8,13 +9,12 @@ import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningKey;
 import io.novakms.grant.Right;
 import io.novakms.http.api.KeyBudgets.Withheld;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.keys.KeyUse;
 import io.novakms.metrics.NodeMetrics;
-import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
@@ -35,6 +35,7 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
 import java.time.Clock;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -85,8 +86,7 @@ public class KeyOperations {
   }
 
   /** Derives a key of the calling app. */
-  public JsonNode derive(AuthenticatedRequest<AppCaller> request) {
-    AppId app = request.caller().appId();
+  public JsonNode derive(AppRequest request) {
     DeriveRequest asked = DeriveRequest.of(request.body());
     request.audit().target(Target.path(asked.path()));
     String name = KeyDerivation.info(asked.path(), asked.context());
@@ -95,14 +95,17 @@ public class KeyOperations {
     } else {
       request.require(Right.Kind.DERIVE, name);
     }
-    return derive(request, asked, key -> DeriveResponse.of(app, asked.path(), key));
+    ObjectNode response = request.response().put("path", asked.path());
+    return derive(
+        request,
+        asked,
+        key ->
+            response.put("key", Base64.getEncoder().encodeToString(key)).put("length", key.length));
   }
 
   /** Derives a key that the caller has a right to, and returns the {@code response} for it. */
   ObjectNode derive(
-      AuthenticatedRequest<AppCaller> request,
-      DeriveRequest asked,
-      Function<byte[], Object> response) {
+      AppRequest request, DeriveRequest asked, Function<byte[], ObjectNode> response) {
     Target target = Target.path(asked.path());
     KeyScope scope = KeyScope.ofDerivedKey(request, target, policies);
     KeyUse use = scope.use(asked);
@@ -120,18 +123,17 @@ public class KeyOperations {
    * Returns the public half of a signing key of the calling app, and on request its proof and the
    * usage of its budgets.
    */
-  public JsonNode publicKey(AuthenticatedRequest<AppCaller> request) {
+  public JsonNode publicKey(AppRequest request) {
     return publicKey(request, guard);
   }
 
   /** As {@link #publicKey}, but a name that an admin tries out does not enter the app's list. */
-  JsonNode publicKeyForAdmin(AuthenticatedRequest<AppCaller> request) {
+  JsonNode publicKeyForAdmin(AppRequest request) {
     return publicKey(request, guard.withoutNotes());
   }
 
-  private JsonNode publicKey(AuthenticatedRequest<AppCaller> request, KeyGuard keyGuard) {
-    AppId app = request.caller().appId();
-    Fields fields = new Fields(request.body());
+  private JsonNode publicKey(AppRequest request, KeyGuard keyGuard) {
+    Fields fields = request.fields();
     PublicKeyRequest asked = PublicKeyRequest.of(fields);
     Target target = Target.key(asked.key());
     request.audit().target(target);
@@ -139,13 +141,18 @@ public class KeyOperations {
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     KeyUse use = scope.use(asked.algorithm(), asked.key());
     keyGuard.checkPublicKey(scope, use);
-    PublicKeyResponse publicKey;
+    String publicKey;
+    Optional<Wallet> address;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
-      publicKey = PublicKeyResponse.of(app, asked, key);
+      publicKey = Hex.encode(key.publicKey());
+      address = key.address();
     }
-    reserveIfLong(request, publicKey.publicKey());
+    reserveIfLong(request, publicKey);
     keyGuard.notePublicKey(scope, use);
-    ObjectNode response = scope.echoedIn(publicKey);
+    ObjectNode response = request.response().put("key", asked.key());
+    response.put("algorithm", asked.algorithm().word()).put("public_key", publicKey);
+    address.ifPresent(known -> response.put("address", known.address()));
+    scope.echoedIn(response);
     if (scope.policy().isPresent()) {
       request.reserveTexts(Policy.MAX_BYTES);
       response.set("policy", scope.policy().get().json());
@@ -157,38 +164,35 @@ public class KeyOperations {
           .policy()
           .map(Policy::budgets)
           .filter(all -> !all.isEmpty())
-          .ifPresent(
-              all -> budgets.writeUsage(request, Wallet.parse(publicKey.address()), all, usage));
+          .ifPresent(all -> budgets.writeUsage(request, address.orElseThrow(), all, usage));
     }
     if (fields.flag("proof")) {
       // The newest generation signs, because an older one may be known to a thief.
-      AppKeyStatement statement = scope.statement(asked, publicKey.publicKey());
+      AppKeyStatement statement = scope.statement(asked, publicKey);
       response.set("proof", Json.tree(prove(statement, request.secret().keys())));
     }
     return response;
   }
 
   /** Signs with a key of the calling app, if the key's policy and budgets allow it. */
-  public JsonNode sign(AuthenticatedRequest<AppCaller> request) {
+  public JsonNode sign(AppRequest request) {
     int cost = OperationCost.requests(OperationCost.ofSignature(request.body()));
     if (cost > 1) {
       request.countAs(cost);
-      metrics.appLoads().addCost(request.caller().appId(), cost);
+      metrics.appLoads().addCost(request.app(), cost);
     }
     return signAll(request, List.of(request)).get(0).get();
   }
 
   /** Signs the {@code operations} of {@code request} in their order. Each fails on its own. */
-  List<Attempt<JsonNode>> signAll(
-      AuthenticatedRequest<AppCaller> request, List<AuthenticatedRequest<AppCaller>> operations) {
+  List<Attempt<JsonNode>> signAll(AppRequest request, List<AppRequest> operations) {
     return budgets.release(
         request, operations.stream().map(one -> Attempt.of(() -> signWithheld(one))).toList());
   }
 
-  private Withheld signWithheld(AuthenticatedRequest<AppCaller> request) {
-    AppId app = request.caller().appId();
+  private Withheld signWithheld(AppRequest request) {
     // Before the rest is checked, so that the event of a refusal names the key.
-    Target target = Target.key(new Fields(request.body()).key("key"));
+    Target target = Target.key(request.fields().key("key"));
     request.audit().target(target);
     request.require(Right.Kind.SIGN, target.name());
     SignRequest asked = SignRequest.of(request.body());
@@ -198,7 +202,7 @@ public class KeyOperations {
     guard.check(scope, use);
     images.accept(request);
     Signable signable = asked.signable(request.work());
-    SignResponse signed;
+    ObjectNode signed;
     Optional<Spending> spending;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       spending =
@@ -212,16 +216,25 @@ public class KeyOperations {
         // The response holds the transaction in hex.
         request.reserveTexts(2L * transaction.length());
       }
-      signed = SignResponse.of(app, asked, signable, signable.signWith(key));
-      reserveIfLong(request, signed.signature());
-      request.audit().signed(() -> signed.facts(key.address(), scope.policy()));
+      signed = asked.response(request, signable, signable.signWith(key));
+      reserveIfLong(request, signed.path("signature").asString(""));
+      request.audit().signed(() -> facts(signed, key.address(), scope.policy()));
     }
     guard.note(use);
-    ObjectNode response = scope.echoedIn(signed);
-    return new Withheld(request, asked, response, spending);
+    return new Withheld(request, asked, scope.echoedIn(signed), spending);
   }
 
-  private static void reserveIfLong(AuthenticatedRequest<AppCaller> request, String text) {
+  /** Returns what the audit log may say about a signature. */
+  private static SignatureFacts facts(
+      JsonNode signed, Optional<Wallet> signer, Optional<Policy> policy) {
+    return new SignatureFacts(
+        signed.path("digest").stringValueOpt(),
+        signed.path("transaction_hash").stringValueOpt(),
+        signer.map(Wallet::address),
+        policy.map(given -> given.hash().toString()));
+  }
+
+  private static void reserveIfLong(AppRequest request, String text) {
     if (text.length() > LONG_TEXT) {
       request.reserveTexts(text.length());
     }
@@ -242,7 +255,7 @@ public class KeyOperations {
 
   /** Checks that the caller may sign {@code signable} with {@code key}, and returns the charges. */
   private List<Charge> enforce(
-      Policy policy, AuthenticatedRequest<AppCaller> request, Signable signable, SigningKey key) {
+      Policy policy, AppRequest request, Signable signable, SigningKey key) {
     enforce(policy, request.caller());
     try {
       PolicyTime time = new PolicyTime(chain.newestBlockTime(), clock.instant());

@@ -5,16 +5,13 @@ import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
-import io.novakms.http.guard.AuthenticatedRequest;
-import io.novakms.http.message.Fields;
-import io.novakms.http.message.Json;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
-import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import java.util.List;
 import java.util.Optional;
@@ -35,47 +32,41 @@ record KeyScope(
    * @throws KmsException BAD_REQUEST if the policy is malformed or has rules, or if the generation
    *     does not exist
    */
-  static KeyScope ofDerivedKey(
-      AuthenticatedRequest<AppCaller> request, Target key, RecentPolicies policies) {
+  static KeyScope ofDerivedKey(AppRequest request, Target key, RecentPolicies policies) {
     return of(request, key, policies).withoutRules();
   }
 
   /** As {@link #ofDerivedKey}, for a signing key. Only secp256k1 keys can have rules. */
   static KeyScope ofSigningKey(
-      AuthenticatedRequest<AppCaller> request,
-      Target key,
-      SigningAlgorithm algorithm,
-      RecentPolicies policies) {
+      AppRequest request, Target key, SigningAlgorithm algorithm, RecentPolicies policies) {
     KeyScope scope = of(request, key, policies);
     return algorithm == SigningAlgorithm.SECP256K1 ? scope : scope.withoutRules();
   }
 
-  private static KeyScope of(
-      AuthenticatedRequest<AppCaller> request, Target key, RecentPolicies policies) {
+  private static KeyScope of(AppRequest request, Target key, RecentPolicies policies) {
     JsonNode body = request.body();
     body.propertyNames().forEach(KeyScope::refuseOtherCase);
     VerifiedSecret secret = request.secret();
     int generation =
-        (int) new Fields(body).numberOrDigits("generation", 0, 0, MasterSecret.MAX_GENERATION);
+        (int) request.fields().numberOrDigits("generation", 0, 0, MasterSecret.MAX_GENERATION);
     request.audit().target(key.inGeneration(generation));
     requireKnown(secret, "generation", generation);
     // A null policy is refused, because ignoring it would select an unrestricted key.
-    AppId app = request.caller().appId();
+
     Optional<Policy> policy =
         Optional.ofNullable(body.get("policy"))
-            .map(json -> policies.parse(app, json, request.work()));
+            .map(json -> policies.parse(request.app(), json, request.work()));
     if (policy.flatMap(Policy::callers).isPresent()) {
       request.refuseHolder("a key whose policy has 'callers'");
     }
     boolean isDefault =
-        new Fields(body).flag("default_generation") && !body.hasNonNull("generation");
-    return new KeyScope(app, policy, secret, generation, isDefault);
+        request.fields().flag("default_generation") && !body.hasNonNull("generation");
+    return new KeyScope(request.app(), policy, secret, generation, isDefault);
   }
 
   /** Returns the known generation in {@code field}; 0 if the request has no such field. */
-  static int generation(AuthenticatedRequest<AppCaller> request, String field) {
-    int generation =
-        (int) new Fields(request.body()).number(field, 0, 0, MasterSecret.MAX_GENERATION);
+  static int generation(AppRequest request, String field) {
+    int generation = (int) request.fields().number(field, 0, 0, MasterSecret.MAX_GENERATION);
     requireKnown(request.secret(), field, generation);
     return generation;
   }
@@ -142,9 +133,8 @@ record KeyScope(
   }
 
   /** Returns {@code response} with the fields by which a client sees that the scope was honored. */
-  ObjectNode echoedIn(Object response) {
-    ObjectNode json = (ObjectNode) Json.tree(response);
-    policy.ifPresent(given -> json.put("policy_hash", given.hash().toString()));
-    return json.put("generation", generation).put("latest_generation", secret.generation());
+  ObjectNode echoedIn(ObjectNode response) {
+    policy.ifPresent(given -> response.put("policy_hash", given.hash().toString()));
+    return response.put("generation", generation).put("latest_generation", secret.generation());
   }
 }

@@ -3,7 +3,7 @@ package io.novakms.http.api;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.crypto.StoredValues;
 import io.novakms.grant.Right;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.keys.AppLocks;
@@ -14,13 +14,11 @@ import io.novakms.keys.KeyRecords;
 import io.novakms.keys.KeyUse;
 import io.novakms.keys.Manager;
 import io.novakms.keys.Revocations;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Plural;
 import io.novakms.model.SecretName;
 import io.novakms.model.Wallet;
-import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.lookup.UndecidedException;
 import jakarta.enterprise.context.Dependent;
@@ -55,20 +53,20 @@ public class LockRequests {
     this.values = values;
   }
 
-  JsonNode list(AuthenticatedRequest<AppCaller> request) {
+  JsonNode list(AppRequest request) {
     request.require(Right.Kind.INSPECT, "");
     int below = KeyScope.generation(request, "below");
     reserve(request);
-    ObjectNode response = response(request, locks.read(request.secret(), app(request)));
+    ObjectNode response = response(request, locks.read(request.secret(), request.app()));
     if (request.body().has("below")) {
       List<String> names = oldSecrets(request, below);
       request.reserveTexts(names.stream().mapToLong(String::length).sum());
       names.forEach(response.putArray("old_secrets")::add);
     }
-    if (new Fields(request.body()).flag("admins")) {
+    if (request.fields().flag("admins")) {
       Optional<List<String>> named =
           admins
-              .named(request.secret(), app(request))
+              .named(request.secret(), request.app())
               .map(wallets -> wallets.stream().map(Wallet::address).toList());
       request.reserveTexts(named.toString().length());
       response.set("admins", named.map(Json::tree).orElse(response.nullNode()));
@@ -76,7 +74,7 @@ public class LockRequests {
     return response;
   }
 
-  JsonNode disable(AuthenticatedRequest<AppCaller> request) {
+  JsonNode disable(AppRequest request) {
     String name = name(request);
     if (name.equals(KeyUse.PROBE_PATH)) {
       throw KmsException.badRequest(
@@ -84,20 +82,21 @@ public class LockRequests {
     }
     reserve(request);
     // A mistyped id must not look like a stopped key.
-    admins.requireActive(app(request));
-    return response(request, locks.disable(request.secret(), app(request), manager(request), name));
+    admins.requireActive(request.app());
+    return response(
+        request, locks.disable(request.secret(), request.app(), manager(request), name));
   }
 
-  JsonNode enable(AuthenticatedRequest<AppCaller> request) {
+  JsonNode enable(AppRequest request) {
     String name = name(request);
     Lifting lifting = lifting(request);
     request.audit().detail(lifting.others() ? "the locks of all wallets" : "own lock");
     reserve(request);
     return response(
-        request, locks.enable(request.secret(), app(request), manager(request), name, lifting));
+        request, locks.enable(request.secret(), request.app(), manager(request), name, lifting));
   }
 
-  JsonNode setMinimum(AuthenticatedRequest<AppCaller> request) {
+  JsonNode setMinimum(AppRequest request) {
     if (!request.body().has("generation")) {
       throw KmsException.badRequest("'generation' is missing: 0 lifts the minimum");
     }
@@ -108,17 +107,17 @@ public class LockRequests {
         .detail("generation " + generation + (lifting.others() ? ", for all wallets" : ""));
     reserve(request);
     // Lowering the minimum must work whatever is stored.
-    if (generation > locks.read(request.secret(), app(request)).minGeneration()) {
-      admins.requireActive(app(request));
+    if (generation > locks.read(request.secret(), request.app()).minGeneration()) {
+      admins.requireActive(request.app());
       requireNoOldSecrets(request, generation);
     }
     return response(
         request,
-        locks.setMinimum(request.secret(), app(request), manager(request), generation, lifting));
+        locks.setMinimum(request.secret(), request.app(), manager(request), generation, lifting));
   }
 
-  JsonNode lift(AuthenticatedRequest<AppCaller> request) {
-    Fields fields = new Fields(request.body());
+  JsonNode lift(AppRequest request) {
+    Fields fields = request.fields();
     Lifting lifting = lifting(request);
     if (fields.has("by") == lifting.others()) {
       throw KmsException.badRequest("give either 'by' or 'others'");
@@ -128,37 +127,37 @@ public class LockRequests {
     reserve(request);
     return response(
         request,
-        locks.liftAll(request.secret(), app(request), manager(request), by, lifting.revision()));
+        locks.liftAll(request.secret(), request.app(), manager(request), by, lifting.revision()));
   }
 
   /** Ends all grants of a name, for an instance. */
-  JsonNode revoke(AuthenticatedRequest<AppCaller> request) {
-    return revoke(request, new Manager(request.caller().wallet(), false));
+  JsonNode revoke(AppRequest request) {
+    return revoke(request, new Manager(request.wallet(), false));
   }
 
-  private JsonNode revoke(AuthenticatedRequest<AppCaller> request, Manager manager) {
-    Fields fields = new Fields(request.body());
+  private JsonNode revoke(AppRequest request, Manager manager) {
+    Fields fields = request.fields();
     String name =
         fields.text("name").equals(Revocations.ALL) ? Revocations.ALL : GrantRequests.name(fields);
     request.audit().target(new Target("grant", name, false));
     reserve(request);
-    return response(request, locks.revoke(request.secret(), app(request), manager, name));
+    return response(request, locks.revoke(request.secret(), request.app(), manager, name));
   }
 
   /** As {@link #revoke}, for a person, who may be able to use the room that admins can't. */
-  JsonNode revokeAsPerson(AuthenticatedRequest<AppCaller> request) {
+  JsonNode revokeAsPerson(AppRequest request) {
     // A mistyped id must not look like a revoked grant.
-    admins.requireActive(app(request));
+    admins.requireActive(request.app());
     return revoke(request, manager(request));
   }
 
   /** Comes before every change, so that a refusal for lack of room has changed nothing. */
-  private static void reserve(AuthenticatedRequest<AppCaller> request) {
+  private static void reserve(AppRequest request) {
     request.reserveTexts(KeyRecords.MAX_BYTES);
     request.reserveWait();
   }
 
-  private void requireNoOldSecrets(AuthenticatedRequest<AppCaller> request, int generation) {
+  private void requireNoOldSecrets(AppRequest request, int generation) {
     int count = oldSecrets(request, generation).size();
     if (count > 0) {
       throw new KmsException(
@@ -171,7 +170,7 @@ public class LockRequests {
   }
 
   /** Returns the names of the secrets that are encrypted under a key below {@code generation}. */
-  private List<String> oldSecrets(AuthenticatedRequest<AppCaller> request, int generation) {
+  private List<String> oldSecrets(AppRequest request, int generation) {
     List<String> names = new ArrayList<>();
     Optional<String> after = Optional.empty();
     while (true) {
@@ -191,14 +190,14 @@ public class LockRequests {
     }
   }
 
-  private boolean isOlder(AuthenticatedRequest<AppCaller> request, DataRecord record, int minimum) {
+  private boolean isOlder(AppRequest request, DataRecord record, int minimum) {
     return AppValue.policyHeader(request, record, values)
         .filter(header -> header.generation() < minimum)
         .isPresent();
   }
 
-  private static String name(AuthenticatedRequest<AppCaller> request) {
-    String name = new Fields(request.body()).text("name");
+  private static String name(AppRequest request) {
+    String name = request.fields().text("name");
     if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
       throw KmsException.badRequest("'name' must have 1 to " + MAX_NAME_BYTES + " bytes in UTF-8");
     }
@@ -206,8 +205,8 @@ public class LockRequests {
     return name;
   }
 
-  private static Lifting lifting(AuthenticatedRequest<AppCaller> request) {
-    Fields fields = new Fields(request.body());
+  private static Lifting lifting(AppRequest request) {
+    Fields fields = request.fields();
     if (!fields.has("revision")) {
       throw KmsException.badRequest("'revision' is missing: take it from locks/list");
     }
@@ -222,24 +221,20 @@ public class LockRequests {
     }
   }
 
-  private Manager manager(AuthenticatedRequest<AppCaller> request) {
-    return admins.manager(app(request), request.caller().wallet());
+  private Manager manager(AppRequest request) {
+    return admins.manager(request.app(), request.wallet());
   }
 
-  private static AppId app(AuthenticatedRequest<AppCaller> request) {
-    return request.caller().appId();
-  }
-
-  private static ObjectNode response(AuthenticatedRequest<AppCaller> request, Changed changed) {
+  private static ObjectNode response(AppRequest request, Changed changed) {
     ObjectNode response = response(request, changed.locks());
     ArrayNode pending = response.putArray("pending");
     changed.pending().forEach(member -> pending.add(member.address()));
     return response;
   }
 
-  private static ObjectNode response(AuthenticatedRequest<AppCaller> request, AppLocks all) {
+  private static ObjectNode response(AppRequest request, AppLocks all) {
     return all.toJson()
-        .put("app_id", app(request).value())
+        .put("app_id", request.app().value())
         .put("min_generation", all.minGeneration())
         .put("latest_generation", request.secret().generation());
   }

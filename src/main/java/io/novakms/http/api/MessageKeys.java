@@ -7,13 +7,12 @@ import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.ClientCiphertexts;
 import io.novakms.grant.Right;
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.model.ErasableKeys;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -39,13 +38,13 @@ record MessageKeys(AppData data, KeyOperations keys) {
   private static final int DERIVED_BYTES = 32;
   private static final int MAX_NAME_CHARS = 2_030;
 
-  JsonNode answer(AuthenticatedRequest<AppCaller> request) {
+  JsonNode answer(AppRequest request) {
     return data.steps().run(request, begin(request));
   }
 
   /** Returns the first step of {@link #answer}. */
-  DataStep begin(AuthenticatedRequest<AppCaller> request) {
-    Fields fields = new Fields(request.body());
+  DataStep begin(AppRequest request) {
+    Fields fields = request.fields();
     Right.Kind kind = fields.has(SALT) ? Right.Kind.DECRYPT : Right.Kind.ENCRYPT;
     request.audit().action("message_key." + kind.word());
     request.require(kind, "");
@@ -71,8 +70,7 @@ record MessageKeys(AppData data, KeyOperations keys) {
         });
   }
 
-  private static CiphertextHeader header(
-      AuthenticatedRequest<AppCaller> request, Fields fields, boolean isErasable) {
+  private static CiphertextHeader header(AppRequest request, Fields fields, boolean isErasable) {
     VerifiedSecret secret = request.secret();
     int generation = KeyScope.generation(request, GENERATION);
     if (!fields.has(SALT)) {
@@ -109,9 +107,8 @@ record MessageKeys(AppData data, KeyOperations keys) {
   }
 
   private ObjectNode response(
-      AuthenticatedRequest<AppCaller> request, CiphertextHeader header, String name, byte[] seed) {
-    ObjectNode scope = JsonNodeFactory.instance.objectNode();
-    scope.setAll((ObjectNode) request.body());
+      AppRequest request, CiphertextHeader header, String name, byte[] seed) {
+    ObjectNode scope = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) request.body());
     ClientCiphertexts ciphertexts = request.secret().keys().ciphertexts();
     return keys.derive(
         request.withBody(scope.put(GENERATION, header.generation())),
@@ -121,9 +118,8 @@ record MessageKeys(AppData data, KeyOperations keys) {
               ByteBuffer.allocate(derived.length + seed.length).put(derived).put(seed).array();
           byte[] key = ciphertexts.keyAndNonce(input, name, header);
           Arrays.fill(input, (byte) 0);
-          return scope
-              .objectNode()
-              .put("app_id", request.caller().appId().value())
+          return request
+              .response()
               .put(SALT, Hex.encode(header.salt()))
               .put("key", Base64.getEncoder().encodeToString(key));
         });

@@ -23,7 +23,11 @@ record Preconditions(
     boolean isAbsent, Optional<String> version, Optional<String> id, Optional<Once> once) {
   static final String ABSENT = "if_absent";
   private static final String VERSION = "if_version";
+  private static final String SENT_AT = "sent_at_ms";
   private static final int MAX_TEXT = 64;
+
+  /** The largest whole number that every JSON library represents exactly. */
+  private static final long MAX_TIME_MS = (1L << 53) - 1;
 
   /**
    * Reads the fields of a request.
@@ -39,7 +43,17 @@ record Preconditions(
         isAbsent,
         fields.optionalText(VERSION, MAX_TEXT),
         fields.optionalText("id", MAX_TEXT),
-        OnceField.read(fields));
+        fields.object("once").map(Preconditions::once));
+  }
+
+  private static Once once(Fields once) {
+    if (!once.has("id") || !once.has(SENT_AT)) {
+      throw KmsException.badRequest("'once' must have 'id' and 'sent_at_ms'");
+    }
+    return new Once(
+        once.optionalText("id", MAX_TEXT).orElseThrow(),
+        once.number(SENT_AT, 0, 0, MAX_TIME_MS),
+        once.flag("retry"));
   }
 
   /**

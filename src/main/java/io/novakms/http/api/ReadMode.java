@@ -1,8 +1,7 @@
 package io.novakms.http.api;
 
-import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
-import io.novakms.registry.AppCaller;
 import io.novakms.sync.read.Reader;
 
 /** How recent the result of a read or a list must be. */
@@ -30,9 +29,8 @@ enum ReadMode {
   }
 
   /** Returns {@code request} as the reader of a fresh read or list in this mode, if it may wait. */
-  Reader reader(AuthenticatedRequest<AppCaller> request) {
+  Reader reader(AppRequest request) {
     request.reserveWait();
-    return new Reader(
-        request.secret(), request.caller().appId(), this == CONSISTENT, !request.isInGrace());
+    return new Reader(request.secret(), request.app(), this == CONSISTENT, !request.isInGrace());
   }
 }

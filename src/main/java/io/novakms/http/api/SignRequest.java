@@ -2,16 +2,22 @@ package io.novakms.http.api;
 
 import static io.novakms.model.KmsException.badRequest;
 
+import io.novakms.crypto.Keccak;
 import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work;
 import io.novakms.http.message.Fields;
+import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
+import io.novakms.signing.Authorization;
+import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
 import io.novakms.signing.TypedData;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Something to sign: the body of {@code POST /kms/sign} (protocol, section 6).
@@ -71,6 +77,23 @@ record SignRequest(
       case TYPED_DATA -> TypedData.parse(json, bytes -> work.add(Work.Unit.BYTE, bytes));
       default -> Signable.parse(algorithm, kind, json);
     };
+  }
+
+  /** Returns the response with the {@code signature} of {@code signed}. */
+  ObjectNode response(AppRequest request, Signable signed, byte[] signature) {
+    ObjectNode response = request.response().put("key", key).put("algorithm", algorithm.word());
+    if (algorithm.isEcdsa() || kind == Signable.Kind.DIGEST) {
+      response.put("digest", Hex.encode(signed.input()));
+    }
+    response.put("signature", Hex.encodePrefixed(signature));
+    if (signed instanceof EthereumTransaction transaction) {
+      byte[] raw = transaction.signed(signature);
+      response.put("raw_transaction", Hex.encodePrefixed(raw));
+      response.put("transaction_hash", Hex.encodePrefixed(Keccak.hash(raw)));
+    } else if (signed instanceof Authorization authorization) {
+      response.set("authorization", authorization.signed(signature));
+    }
+    return response;
   }
 
   @Override

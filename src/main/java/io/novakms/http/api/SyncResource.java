@@ -20,7 +20,6 @@ import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
-import io.novakms.peer.Peer;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
 import io.novakms.usage.UsePoll;
@@ -92,7 +91,7 @@ public class SyncResource {
     return Deferral.defer(request, copy -> guard.answerPeer(copy, "sync", this::answer));
   }
 
-  private JsonNode answer(AuthenticatedRequest<Peer> request) {
+  private JsonNode answer(AuthenticatedRequest request) {
     String type = request.body().path("type").asString("");
     audit(request.audit(), type);
     if (!IN_GRACE.contains(type)) {
@@ -102,7 +101,7 @@ public class SyncResource {
         service.answer(
             new SyncRequest(
                 request.secret(),
-                request.caller().wallet(),
+                request.wallet(),
                 request.header(CallerKind.PEER.signatureHeader()).orElseThrow(),
                 request.envelope(),
                 request.body(),

@@ -1,10 +1,15 @@
 package io.novakms.http.api;
 
+import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.DataKey;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.StoredValues;
+import io.novakms.grant.Grant;
+import io.novakms.http.message.Fields;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
+import io.novakms.model.KmsException;
+import io.novakms.model.WriteConcern;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.Stamping;
@@ -18,35 +23,100 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One attempt of a write or deletion, and the names by which every node recognizes the other
  * attempts of the same call.
  *
  * @param value the plaintext to write; empty for a deletion
+ * @param keepsPolicy whether the write must not replace a secret with a policy
  */
-record WriteAttempt(String key, Optional<byte[]> value, long ttlMs, Preconditions conditions) {
+record WriteAttempt(
+    String key,
+    Optional<byte[]> value,
+    long ttlMs,
+    WriteConcern writeConcern,
+    Preconditions conditions,
+    boolean keepsPolicy) {
+  private static final List<String> OF_OTHERS =
+      Stream.concat(
+              Stream.of("value", "algorithm", Preconditions.ABSENT), SignRequest.CONTENTS.stream())
+          .toList();
   private static final int FINGERPRINT_BYTES = 8;
 
   /** Keeps a deletion's mark below 2^52, which every JSON library represents exactly. */
   private static final int MARK_SHIFT = 12;
 
-  static WriteAttempt of(DataWriteRequest write) {
+  /**
+   * Reads the body of {@code PUT /kms/data}.
+   *
+   * @param maxValueBytes {@code MAX_KV_VALUE_SIZE_BYTES}
+   * @throws KmsException BAD_REQUEST where a field is missing, of another type or out of range, or
+   *     there are two conditions; TOO_LARGE where the value is over {@code maxValueBytes}
+   */
+  static WriteAttempt ofWrite(Fields fields, int maxValueBytes) {
+    Preconditions conditions = Preconditions.of(fields);
     return new WriteAttempt(
-        write.key(), Optional.of(write.value()), write.ttlMs(), write.conditions());
+        fields.key("key"),
+        Optional.of(fields.bytes("value", maxValueBytes, "MAX_KV_VALUE_SIZE_BYTES")),
+        fields.numberOrNull("ttl_ms", 0, 0, Long.MAX_VALUE),
+        fields.writeConcern("write_concern"),
+        conditions,
+        false);
   }
 
-  static WriteAttempt of(DataDeleteRequest deletion) {
-    return new WriteAttempt(deletion.key(), Optional.empty(), 0, deletion.conditions());
+  /**
+   * Reads the body of {@code DELETE /kms/data}.
+   *
+   * @throws KmsException BAD_REQUEST where the key is missing or can't be one, the concern is none,
+   *     or there is what only other requests have
+   */
+  static WriteAttempt ofDeletion(Fields fields) {
+    // An envelope does not name its route. A relay could turn a write, or a request to sign, into a
+    // deletion; the other way round, and with derivations, a field would be missing.
+    for (String other : OF_OTHERS) {
+      if (fields.has(other)) {
+        throw KmsException.badRequest(
+            "a delete request must not contain '"
+                + other
+                + "', which belongs to a different kind of request");
+      }
+    }
+    Preconditions conditions = Preconditions.of(fields);
+    return new WriteAttempt(
+        fields.key("key"),
+        Optional.empty(),
+        0,
+        fields.writeConcern("write_concern"),
+        conditions,
+        false);
+  }
+
+  /** Returns this attempt as that of a holder; see {@link Preconditions#ofHolder}. */
+  WriteAttempt ofHolder(Grant grant) {
+    return new WriteAttempt(
+        key, value, ttlMs, writeConcern, conditions.ofHolder(grant.name()), keepsPolicy);
+  }
+
+  /** Returns this write as an admin's, whose plaintext must not replace a secret with a policy. */
+  WriteAttempt asSecret() {
+    boolean isPlaintext = !CiphertextHeader.isSecretWithPolicy(plain());
+    return new WriteAttempt(key, value, ttlMs, writeConcern, conditions, isPlaintext);
+  }
+
+  /** Returns the value of a write. */
+  byte[] plain() {
+    return value.orElseThrow();
   }
 
   /** Encrypts the value. All attempts of a call with {@code once} get the same version. */
   byte[] seal(StoredValues values, DataKey dataKey) {
-    byte[] plain = value.orElseThrow();
+
     return conditions
         .once()
-        .map(once -> values.seal(dataKey, plain, call(once)))
-        .orElseGet(() -> values.seal(dataKey, plain));
+        .map(once -> values.seal(dataKey, plain(), call(once)))
+        .orElseGet(() -> values.seal(dataKey, plain()));
   }
 
   /** Returns the names that attempts of this call got before the rotations of {@code secret}. */
@@ -109,6 +179,6 @@ record WriteAttempt(String key, Optional<byte[]> value, long ttlMs, Precondition
 
   @Override
   public String toString() {
-    return "WriteAttempt[value hidden]";
+    return "WriteAttempt[key and value hidden]";
   }
 }

@@ -7,7 +7,6 @@ import io.novakms.auth.Proof;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.http.message.Errors;
-import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.tee.Envelopes;
@@ -112,29 +111,19 @@ public class Bindings {
     return (status, content) -> envelopes.seal(key, content, field);
   }
 
-  /**
-   * Returns {@code refusal} of a known caller, with its sealed twin beside {@code code} and {@code
-   * message}, or unchanged if the TEE does not seal.
-   */
-  ResponseBuilder refusal(Binding binding, Sealer sealer, Response refusal) {
-    return refusal(binding, sealer, refusal, (ObjectNode) Json.tree(refusal.getEntity()));
-  }
-
   /** Returns the refusal for {@code error}, whose sealed twin may say more than the plain body. */
   public ResponseBuilder refusal(
       Binding binding, TeePublicKey key, String field, KmsException error) {
-    return refusal(binding, envelopeFor(key, field), error);
+    return refusal(binding, envelopeFor(key, field), error, Errors.bodyInEnvelope(error));
   }
 
-  /** Returns the refusal for {@code error}, with a twin that {@code sealer} has sealed. */
-  ResponseBuilder refusal(Binding binding, Sealer sealer, KmsException error) {
-    Response refusal = Errors.answer(error);
-    return refusal(binding, sealer, refusal, Errors.bodyInEnvelope(refusal, error));
-  }
-
-  private ResponseBuilder refusal(
-      Binding binding, Sealer sealer, Response refusal, ObjectNode twin) {
-    ObjectNode error = sealer.visible((ObjectNode) Json.tree(refusal.getEntity()));
+  /**
+   * Returns the response to a known caller's {@code failure}, with the sealed {@code twin} beside
+   * {@code code} and {@code message}, or without it if the TEE does not seal.
+   */
+  ResponseBuilder refusal(Binding binding, Sealer sealer, Throwable failure, ObjectNode twin) {
+    Response refusal = Errors.answer(failure);
+    ObjectNode error = sealer.visible(Errors.body(failure));
     twin.set(Binding.FIELD, binding.ofAnswer(refusal.getStatus(), clock.millis()));
     try {
       error.set("sealed", sealer.seal(refusal.getStatus(), twin));

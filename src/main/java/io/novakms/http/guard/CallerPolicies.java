@@ -1,22 +1,22 @@
 package io.novakms.http.guard;
 
 import io.novakms.auth.CallerKind;
-import io.novakms.auth.KnownCallers;
+import io.novakms.auth.Proof;
 import io.novakms.auth.RateLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.grant.Grant;
 import io.novakms.http.exchange.MemoryBudget;
-import io.novakms.http.guard.CallerPolicy.Lookup;
 import io.novakms.keys.Grants;
 import io.novakms.keys.apps.AppIds;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
-import io.novakms.peer.PeerSet;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
@@ -27,11 +27,48 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The two kinds of callers that prove themselves, and how each is checked. */
+/** What {@link RequestGuard} does differently for apps and for peers. Thread-safe. */
 @Dependent
 public class CallerPolicies {
-  private final CallerPolicy<AppCaller> apps;
-  private final CallerPolicy<Peer> peers;
+  private final Function<Gate, GatePermit> enterAsApp;
+  private final BiConsumer<VerifiedSecret, AppCaller> admit;
+  private final Optional<Grants> grants;
+  private final BiFunction<GatePermit, Wallet, AppCaller> registry;
+  private final PeerCache peers;
+  private final RateLimits limits;
+  private final boolean hasGrace;
+  private final BodyLimit ofApps;
+  private final BodyLimit ofPeers;
+
+  /**
+   * A caller that has proven its wallet at an open gate, and that the registry knows.
+   *
+   * @param key the key that the registry has for the caller's envelopes
+   * @param rates its rate limits; empty for a peer, which may call at any rate
+   */
+  record Known(GatePermit permit, Wallet wallet, TeePublicKey key, Optional<CallerRates> rates) {
+    Optional<AppId> app() {
+      return rates.map(own -> own.caller().appId());
+    }
+
+    /** Returns the app, whose instances share their limits, or else the member's wallet. */
+    Object owner() {
+      return rates.isPresent() ? rates.get().caller().appId() : wallet;
+    }
+
+    /**
+     * Counts {@code memory} against the caller's share, and refuses a caller that has used it up.
+     */
+    void enterShare(MemoryBudget.Reservation memory) {
+      if (rates.isEmpty()) {
+        memory.ofMember(wallet);
+      } else if (rates.get().caller().grant().isPresent()) {
+        memory.ofHolder(rates.get().caller().appId(), wallet);
+      } else {
+        memory.ofApp(rates.get().caller().appId());
+      }
+    }
+  }
 
   /**
    * The policies of this node.
@@ -71,14 +108,8 @@ public class CallerPolicies {
       PeerCache peers,
       RateLimits limits,
       KmsConfig config) {
-    return new CallerPolicies(
-        gate -> GatePermit.forWarmUp(throwaway),
-        (secret, caller) -> {},
-        Optional.empty(),
-        apps,
-        peers,
-        limits,
-        config);
+    Function<Gate, GatePermit> enter = _ -> GatePermit.forWarmUp(throwaway);
+    return new CallerPolicies(enter, (_, _) -> {}, Optional.empty(), apps, peers, limits, config);
   }
 
   private CallerPolicies(
@@ -89,90 +120,92 @@ public class CallerPolicies {
       PeerCache peers,
       RateLimits limits,
       KmsConfig config) {
-    boolean hasGrace = !config.chain().grace().isZero();
-    BiFunction<GatePermit, Wallet, AppCaller> registered =
+    this.enterAsApp = enterAsApp;
+    this.admit = admit;
+    this.grants = grants;
+    this.peers = peers;
+    this.limits = limits;
+    this.hasGrace = !config.chain().grace().isZero();
+    this.registry =
         hasGrace
-            ? new GraceAuthorization(apps, config)::authorize
-            : (permit, wallet) -> apps.authorize(wallet);
-    BiFunction<GatePermit, Wallet, AppCaller> instance =
-        (permit, wallet) -> {
-          AppCaller caller = registered.apply(permit, wallet);
-          admit.accept(permit.secret(), caller);
-          return caller;
-        };
-    this.apps =
-        new CallerPolicy<>(
-            CallerKind.APP,
-            enterAsApp,
-            new CallerRates.OfApps(limits),
-            noting(instanceOrHolder(instance, grants), limits.known()),
-            AppCaller::key,
-            BodyLimit.ofApps(config),
-            CallerPolicies::enterShare,
-            caller -> Optional.of(caller.appId()));
-    this.peers =
-        new CallerPolicy<>(
-            CallerKind.PEER,
-            hasGrace ? Gate::enterAsLastKnownPeer : Gate::enterAsPeer,
-            CallerRates.unlimited(),
-            noting((permit, proof, _) -> member(peers, permit, proof.wallet()), limits.known()),
-            Peer::publicKey,
-            BodyLimit.ofPeers(config),
-            (peer, memory) -> memory.ofMember(peer.wallet()),
-            peer -> Optional.empty());
+            ? new GraceAuthorization(apps, config.tick().lease())::authorize
+            : (_, wallet) -> apps.authorize(wallet);
+    this.ofApps = BodyLimit.ofApps(config);
+    this.ofPeers = BodyLimit.ofPeers(config);
   }
 
-  /** Instances of apps. The registry says which app a wallet speaks for. */
-  CallerPolicy<AppCaller> apps() {
-    return apps;
+  RateLimits limits() {
+    return limits;
   }
 
-  /** The other nodes of the cluster. They may call at any rate. */
-  CallerPolicy<Peer> peers() {
-    return peers;
+  BodyLimit bodyLimit(CallerKind kind) {
+    return kind == CallerKind.APP ? ofApps : ofPeers;
+  }
+
+  /** Enters {@code gate}, or throws UNAVAILABLE if it is closed to callers of this kind. */
+  GatePermit enter(CallerKind kind, Gate gate) {
+    if (kind == CallerKind.APP) {
+      return enterAsApp.apply(gate);
+    }
+    return hasGrace ? gate.enterAsLastKnownPeer() : gate.enterAsPeer();
+  }
+
+  /**
+   * Looks up the caller who made {@code proof}.
+   *
+   * @throws KmsException UNAUTHORIZED if the registry does not know its wallet, and FORBIDDEN if
+   *     the wallet is not that of such a caller
+   */
+  Known lookUp(GatePermit permit, Proof proof, GuardSteps steps) {
+    Wallet wallet = proof.wallet();
+    if (proof.kind() == CallerKind.PEER) {
+      Peer peer = member(permit, wallet);
+      limits.known().add(wallet);
+      return new Known(permit, wallet, peer.publicKey(), Optional.empty());
+    }
+    InboundRequest request = steps.request();
+    try {
+      AppCaller caller = instanceOrHolder(permit, proof, steps.audit());
+      return new Known(
+          permit, wallet, caller.key(), Optional.of(new CallerRates(limits, request, caller)));
+    } catch (KmsException e) {
+      if (e.kind() == Kind.UNAUTHORIZED || e.kind() == Kind.FORBIDDEN) {
+        limits.checkUnregistered(request.client(), wallet);
+      } else {
+        limits.refundRequest(request.client());
+      }
+      throw e;
+    }
+  }
+
+  /** A proof that covers a grant never acts for the app of its own wallet. */
+  private AppCaller instanceOrHolder(GatePermit permit, Proof proof, RequestAudit audit) {
+    if (proof.grant().isEmpty()) {
+      AppCaller caller = instance(permit, proof.wallet());
+      limits.known().add(proof.wallet());
+      return caller;
+    }
+    VerifiedSecret secret = permit.secret();
+    Grant grant = grants.orElseThrow().open(secret, proof.grant().get(), proof.wallet());
+    audit.grant(grant);
+    AppCaller holder =
+        grants.orElseThrow().admit(secret, grant, wallet -> instance(permit, wallet));
+    limits.known().addHolder(proof.wallet());
+    return holder;
+  }
+
+  private AppCaller instance(GatePermit permit, Wallet wallet) {
+    AppCaller caller = registry.apply(permit, wallet);
+    admit.accept(permit.secret(), caller);
+    return caller;
   }
 
   private static void admit(AppIds ids, VerifiedSecret secret, AppCaller caller) {
     caller.enrollment().ifPresent(enrollment -> ids.admit(secret, caller.appId(), enrollment));
   }
 
-  /** {@code registered}, whose callers are known afterwards. */
-  private static <C> Lookup<C> noting(Lookup<C> registered, KnownCallers known) {
-    return (permit, proof, audit) -> {
-      C caller = registered.find(permit, proof, audit);
-      if (proof.grant().isPresent()) {
-        known.addHolder(proof.wallet());
-      } else {
-        known.add(proof.wallet());
-      }
-      return caller;
-    };
-  }
-
-  /** A proof that covers a grant never acts for the app of its own wallet. */
-  private static Lookup<AppCaller> instanceOrHolder(
-      BiFunction<GatePermit, Wallet, AppCaller> instance, Optional<Grants> grants) {
-    return (permit, proof, audit) -> {
-      if (proof.grant().isEmpty()) {
-        return instance.apply(permit, proof.wallet());
-      }
-      VerifiedSecret secret = permit.secret();
-      Grant grant = grants.orElseThrow().open(secret, proof.grant().get(), proof.wallet());
-      audit.grant(grant);
-      return grants.orElseThrow().admit(secret, grant, wallet -> instance.apply(permit, wallet));
-    };
-  }
-
-  private static void enterShare(AppCaller caller, MemoryBudget.Reservation memory) {
-    if (caller.grant().isPresent()) {
-      memory.ofHolder(caller.appId(), caller.wallet());
-    } else {
-      memory.ofApp(caller.appId());
-    }
-  }
-
   /** In grace the last known members are recognized, for reads and reports of the outage. */
-  private static Peer member(PeerCache peers, GatePermit permit, Wallet wallet) {
+  private Peer member(GatePermit permit, Wallet wallet) {
     if (permit.isInGrace()) {
       Optional<Peer> known = peers.current().peer(wallet).filter(peer -> peer.key().isPresent());
       if (known.isPresent()) {
@@ -180,13 +213,12 @@ public class CallerPolicies {
       }
       permit.requireChain("a node that it does not know as a member");
     }
-    return peers.byWallet(wallet).orElseThrow(() -> notAMember(wallet, peers.current()));
+    return peers.byWallet(wallet).orElseThrow(() -> notAMember(wallet));
   }
 
-  private static KmsException notAMember(Wallet wallet, PeerSet members) {
-    boolean known = members.rejected().containsKey(wallet);
+  private KmsException notAMember(Wallet wallet) {
     return new KmsException(
-        known ? Kind.FORBIDDEN : Kind.UNAUTHORIZED,
+        peers.current().rejected().containsKey(wallet) ? Kind.FORBIDDEN : Kind.UNAUTHORIZED,
         "the registry does not list " + wallet + " as a node of this KMS");
   }
 }

@@ -6,13 +6,12 @@ import io.novakms.crypto.ChannelCipher;
 import io.novakms.crypto.MlKem1024;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
-import io.novakms.registry.AppCaller;
 import java.util.Base64;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Handles the request by which an app or an admin opens a channel (protocol, section 22). */
-record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCaller> {
+record ChannelOpening(Channels channels) implements RequestGuard.Handler {
   /** The name of the audit event of an opening that fails. */
   static final String ACTION = "channel.open";
 
@@ -20,7 +19,7 @@ record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCall
   private static final int REQUESTS = 2;
 
   @Override
-  public JsonNode answer(AuthenticatedRequest<AppCaller> request) {
+  public JsonNode answer(AppRequest request) {
     // An opening reaches no key and no value, and each request in the channel has its own event.
     request.audit().onlyFailures();
     request.allowEveryGrant();
@@ -34,11 +33,11 @@ record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCall
         .put("expires_in_seconds", Channels.LIFETIME.toSeconds());
   }
 
-  private Channels.Opened open(AuthenticatedRequest<AppCaller> request) {
-    Fields fields = new Fields(request.body());
+  private Channels.Opened open(AppRequest request) {
+    Fields fields = request.fields();
     byte[] publicKey = fields.bytes("kem_public_key", MlKem1024.PUBLIC_BYTES, "its length");
     byte[] secret = fields.bytes("secret", ChannelCipher.SECRET_BYTES, "its length");
-    Proof proof = request.proof();
+    Proof proof = request.form.proof;
     try {
       return channels.open(
           proof, proof.channelRoute().orElseThrow(), request.caller().key(), publicKey, secret);

@@ -24,9 +24,9 @@ abstract sealed class Form permits InEnvelope, InChannel {
     this.binding = request.binding(proof);
   }
 
-  /** Counts the request against the rate limits of a caller that the registry knows. */
-  <C> void countRate(CallerRates<C> rates, C caller) {
-    rates.registered(request, proof.wallet(), caller);
+  /** Returns whether this request opens a channel. */
+  final boolean opensChannel() {
+    return proof.channelRoute().filter(route -> route.ticket().isEmpty()).isPresent();
   }
 
   /** Reads the body of a caller whose registered key is {@code key}. */

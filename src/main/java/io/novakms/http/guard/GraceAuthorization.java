@@ -1,23 +1,16 @@
 package io.novakms.http.guard;
 
-import io.novakms.config.KmsConfig;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppCaller;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Finds the app of a caller at a node that has a grace period. Thread-safe. */
-final class GraceAuthorization {
-  private final AppAuthorizer apps;
-  private final long leaseNanos;
-
-  GraceAuthorization(AppAuthorizer apps, KmsConfig config) {
-    this.apps = apps;
-    this.leaseNanos = config.tick().lease().toNanos();
-  }
+record GraceAuthorization(AppAuthorizer apps, Duration lease) {
 
   /**
    * Returns the caller. While the registry can't be asked, a permission counts if it was valid at
@@ -49,6 +42,6 @@ final class GraceAuthorization {
   }
 
   private Optional<AppCaller> lastKnown(GatePermit permit, Wallet wallet) {
-    return apps.recent().validAt(wallet, permit.leaseEnd() - leaseNanos);
+    return apps.recent().validAt(wallet, permit.leaseEnd() - lease.toNanos());
   }
 }

@@ -4,6 +4,7 @@ import io.novakms.audit.Actor;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Proof;
+import io.novakms.auth.ProofOfPossession;
 import io.novakms.http.message.Errors;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -13,10 +14,10 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The steps that {@link RequestGuard} and {@link PersonGuard} share, for one request. Each guard
@@ -37,16 +38,24 @@ final class GuardSteps {
    */
   GuardSteps(
       GuardParts parts,
-      CallerKind kind,
+      Actor.Kind actor,
       AcceptedForms accepted,
       HttpServletRequest received,
-      Actor.Kind actor,
       String action) {
     this.parts = parts;
-    this.kind = kind;
+    this.kind =
+        switch (actor) {
+          case APP -> CallerKind.APP;
+          case PEER -> CallerKind.PEER;
+          default -> CallerKind.PERSON;
+        };
     this.accepted = accepted;
     this.request = new InboundRequest(received);
     this.audit = new RequestAudit(parts.log(), actor, request, action);
+  }
+
+  CallerKind kind() {
+    return kind;
   }
 
   InboundRequest request() {
@@ -90,15 +99,16 @@ final class GuardSteps {
   /**
    * Verifies the caller's proof, which uses up its nonce, and notes the wallet in the audit event.
    *
-   * @param ordinary verifies the headers of a request that neither opens nor uses a channel
+   * @param signedBody the body of a person, whose signature covers it also outside a channel
    */
-  Proof authenticate(Function<UnaryOperator<String>, Proof> ordinary) {
+  Proof authenticate(Optional<byte[]> signedBody) {
     UnaryOperator<String> header = name -> request.header(name).orElse(null);
     Optional<ChannelRoute> route = accepted.channelRoute(request);
-    Proof proof =
-        route.isPresent()
-            ? parts.authentication().authenticate(kind, header, route.get())
-            : ordinary.apply(header);
+    String suffix =
+        route.isEmpty() && signedBody.isPresent()
+            ? ProofOfPossession.coveredRequest(request.path(), signedBody.get())
+            : "";
+    Proof proof = parts.authentication().authenticate(kind, header, route, suffix);
     audit.proven(proof.wallet());
     return proof;
   }
@@ -113,7 +123,7 @@ final class GuardSteps {
     if (proof.channelRoute().isPresent()) {
       return proof.channelRoute().get().ticket().isPresent()
           ? InChannel.resume(parts.channels(), request, proof, registered)
-          : new InEnvelope.Opening(parts, request, proof);
+          : new InEnvelope(parts, request, proof);
     }
     app.ifPresent(id -> parts.metrics().envelopeCallers().record(id, proof.wallet()));
     return accepted == AcceptedForms.WITHOUT_BODY
@@ -129,16 +139,11 @@ final class GuardSteps {
 
   /** Notes a refusal or a fault in the audit event, and returns its sealed response. */
   ResponseBuilder sealFailure(Form form, SealedBody sealed, RuntimeException failure) {
-    Sealer sealer = form.sealer(sealed);
-    if (!(failure instanceof KmsException refusal)) {
-      audit.failed();
-      return parts.bindings().refusal(form.binding, sealer, Errors.fault(failure));
-    }
-    audit.refused(refusal);
+    audit.failed(failure);
     // A person's sealed refusal says no more than the plain one: it has no values of a policy.
-    return kind == CallerKind.PERSON
-        ? parts.bindings().refusal(form.binding, sealer, Errors.answer(refusal))
-        : parts.bindings().refusal(form.binding, sealer, refusal);
+    ObjectNode twin =
+        kind == CallerKind.PERSON ? Errors.body(failure) : Errors.bodyInEnvelope(failure);
+    return parts.bindings().refusal(form.binding, form.sealer(sealed), failure, twin);
   }
 
   /** Completes {@code response} with a nonce for the caller's next request. */

@@ -15,7 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The form of a request in an envelope, whose response is an envelope with a signature (protocol,
- * sections 4 to 6). Only peers may pack their messages.
+ * sections 4 to 6). It includes the opening of a channel (section 22). Only peers may pack their
+ * messages.
  */
 sealed class InEnvelope extends Form {
   private final GuardParts parts;
@@ -37,17 +38,13 @@ sealed class InEnvelope extends Form {
         proof.kind() == CallerKind.PEER
             ? envelopes.openPacked(sealed.key(), sealed.json()).body()
             : envelopes.open(sealed.key(), sealed.json()).body();
-    if (mustNameSigner()) {
+    // If the proof covers the envelope, the plaintext must name the signer.
+    if (proof.kind() == CallerKind.PERSON || opensChannel()) {
       parts.bindings().checkSigned(binding, body, proof);
     } else {
       parts.bindings().check(binding, body);
     }
     return body;
-  }
-
-  /** Returns whether the proof covers the envelope, whose plaintext must then name the signer. */
-  boolean mustNameSigner() {
-    return proof.kind() == CallerKind.PERSON;
   }
 
   @Override
@@ -97,23 +94,6 @@ sealed class InEnvelope extends Form {
     @Override
     JsonNode open(SealedBody sealed, BodyLimit limit) {
       return MissingNode.getInstance();
-    }
-  }
-
-  /** The form of the envelope that opens a channel (protocol, section 22). */
-  static final class Opening extends InEnvelope {
-    Opening(GuardParts parts, InboundRequest request, Proof proof) {
-      super(parts, request, proof);
-    }
-
-    @Override
-    <C> void countRate(CallerRates<C> rates, C caller) {
-      rates.opening(request, proof.wallet(), caller);
-    }
-
-    @Override
-    boolean mustNameSigner() {
-      return true;
     }
   }
 }

@@ -11,7 +11,6 @@ import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.BusyException;
 import io.novakms.auth.CallerAuthentication;
-import io.novakms.auth.CallerKind;
 import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.NotAdminException;
@@ -21,6 +20,7 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.http.exchange.Deferral;
+import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
@@ -95,12 +95,9 @@ public class PersonGuard {
     void require(VerifiedSecret secret, AppId app, Wallet wallet);
   }
 
-  /** A request whose signer has permission, with the plaintext of its body. */
-  private record Opened(GuardSteps steps, Proof proof, SealedBody sealed, JsonNode body) {
-    @Override
-    public String toString() {
-      return "Opened[body hidden]";
-    }
+  /** Returns the plaintext of the response to a request whose signer has permission. */
+  private interface Route {
+    JsonNode answer(Form form, SealedBody sealed, JsonNode body);
   }
 
   /** The refusal of a wallet that is not an admin, with this node's signature of that fact. */
@@ -149,10 +146,11 @@ public class PersonGuard {
       String action,
       boolean admitsBackupOperators,
       Function<OperatorRequest, JsonNode> handler) {
-    GuardSteps steps = steps(received, AcceptedForms.ENVELOPE, Actor.Kind.OPERATOR, action);
+    GuardSteps steps =
+        new GuardSteps(parts, Actor.Kind.OPERATOR, AcceptedForms.ENVELOPE, received, action);
     Consumer<Proof> permission = proof -> requireOperator(proof.wallet(), admitsBackupOperators);
-    Function<Opened, JsonNode> route =
-        opened -> handler.apply(new OperatorRequest(opened.body(), steps.audit()));
+    // Operators are exempt from KMS_AUDIT_REQUIRED, so that they can drain a failing node.
+    Route route = (_, _, body) -> handler.apply(new OperatorRequest(body, steps.audit()));
     return steps.audit().of(() -> answer(steps, Optional.empty(), permission, route));
   }
 
@@ -166,22 +164,14 @@ public class PersonGuard {
       String action,
       AppId app,
       Permission permission,
-      RequestGuard.Handler<AppCaller> handler) {
-    return defer(
-        received,
-        AcceptedForms.ENVELOPE_OR_CHANNEL,
-        action,
-        steps -> answerAtOpenGate(steps, app, permission, handler));
+      Handler handler) {
+    return defer(received, AcceptedForms.ENVELOPE_OR_CHANNEL, action, app, permission, handler);
   }
 
   /** Answers the request of an admin of {@code app} to open a channel. */
   public Response openChannel(HttpServletRequest received, AppId app, Permission permission) {
-    ChannelOpening handler = new ChannelOpening(parts.channels());
-    return defer(
-        received,
-        AcceptedForms.OPENING,
-        ChannelOpening.ACTION,
-        steps -> answerAtOpenGate(steps, app, permission, handler));
+    Handler opening = new ChannelOpening(parts.channels());
+    return defer(received, AcceptedForms.OPENING, ChannelOpening.ACTION, app, permission, opening);
   }
 
   /** Every request of an admin may wait, because its permission is read consistently. */
@@ -189,31 +179,25 @@ public class PersonGuard {
       HttpServletRequest received,
       AcceptedForms accepted,
       String action,
-      Function<GuardSteps, Response> route) {
+      AppId app,
+      Permission permission,
+      Handler handler) {
     return Deferral.defer(
         received,
         copy -> {
-          GuardSteps steps = steps(copy, accepted, Actor.Kind.APP_ADMIN, action);
-          return steps.audit().of(() -> route.apply(steps));
+          GuardSteps steps = new GuardSteps(parts, Actor.Kind.APP_ADMIN, accepted, copy, action);
+          return steps.audit().of(() -> answerAtOpenGate(steps, app, permission, handler));
         });
   }
 
-  private GuardSteps steps(
-      HttpServletRequest received, AcceptedForms accepted, Actor.Kind actor, String action) {
-    return new GuardSteps(parts, CallerKind.PERSON, accepted, received, actor, action);
-  }
-
   private Response answerAtOpenGate(
-      GuardSteps steps, AppId app, Permission permission, RequestGuard.Handler<AppCaller> handler) {
+      GuardSteps steps, AppId app, Permission permission, Handler handler) {
     try (GatePermit permit = steps.get(GATE, gate::enter)) {
       permit.requireChain("requests of an app's admins");
-      return answer(
-          steps,
-          Optional.of(app),
-          proof -> admit(permission, permit.secret(), app, proof),
-          opened -> audited(handler, asApp(opened, app, permit)));
+      Consumer<Proof> isAdmin = proof -> admit(permission, permit.secret(), app, proof);
+      return answer(steps, Optional.of(app), isAdmin, asApp(app, permit, steps.audit(), handler));
     } catch (SignedRefusal e) {
-      steps.audit().refused(e);
+      steps.audit().failed(e);
       return Response.fromResponse(Errors.answer(e))
           .header(NotAdminException.HEADER, e.signature)
           .build();
@@ -225,15 +209,13 @@ public class PersonGuard {
    * sealed. The body is read early, because the proof covers it and it names the key for responses.
    */
   private Response answer(
-      GuardSteps steps,
-      Optional<AppId> app,
-      Consumer<Proof> permission,
-      Function<Opened, JsonNode> handler) {
+      GuardSteps steps, Optional<AppId> app, Consumer<Proof> permission, Route route) {
     InboundRequest request = steps.request();
     steps.requireJsonType();
     steps.check(RATE_LIMIT, () -> limits.requests().check(request.client()));
     byte[] bytes = steps.get(BODY, () -> request.bytes(bodyLimit));
-    Proof proof = steps.get(PROOF, () -> authenticate(steps, bytes));
+
+    Proof proof = steps.get(PROOF, () -> steps.authenticate(Optional.of(bytes)));
     steps.check(RATE_LIMIT, () -> limits.checkProven(request.client(), proof.wallet()));
     steps.check(REGISTRY, () -> permission.accept(proof));
     limits.known().add(proof.wallet());
@@ -244,7 +226,7 @@ public class PersonGuard {
 
     // Not as the app, so that an admin can disable a key while the app has a backlog.
     ResponseBuilder response =
-        TeeCaller.as(proof.wallet(), () -> answerSealed(steps, proof, form, sealed, handler));
+        TeeCaller.as(proof.wallet(), () -> answerSealed(steps, form, sealed, route));
     // Operators are spared, because a backup is a long series of large responses.
     app.ifPresent(
         _ -> limits.charge(proof.wallet(), request.size().requests(), request.work().requests()));
@@ -259,29 +241,19 @@ public class PersonGuard {
 
   /** Runs the steps whose refusals and faults are sealed for the caller. */
   private ResponseBuilder answerSealed(
-      GuardSteps steps,
-      Proof proof,
-      Form form,
-      SealedBody sealed,
-      Function<Opened, JsonNode> handler) {
+      GuardSteps steps, Form form, SealedBody sealed, Route route) {
     InboundRequest request = steps.request();
     try {
-      steps.check(RATE_LIMIT, () -> limits.checkRegistered(request.client(), proof.wallet()));
+      steps.check(RATE_LIMIT, () -> limits.checkRegistered(request.client(), form.proof.wallet()));
       JsonNode body = steps.get(ENVELOPE, () -> form.open(sealed, bodyLimit));
       request.size().addRequest(body);
-      JsonNode result = handler.apply(new Opened(steps, proof, sealed, body));
+      JsonNode result = route.answer(form, sealed, body);
       request.size().addResponse(result);
       steps.audit().handled();
       return steps.sealSuccess(form, sealed, body, result);
     } catch (RuntimeException e) {
       return steps.sealFailure(form, sealed, e);
     }
-  }
-
-  private Proof authenticate(GuardSteps steps, byte[] body) {
-    String path = steps.request().path();
-    return steps.authenticate(
-        header -> parts.authentication().authenticatePerson(header, path, body));
   }
 
   /**
@@ -305,18 +277,6 @@ public class PersonGuard {
     }
   }
 
-  /**
-   * Operators are exempt from {@code KMS_AUDIT_REQUIRED}, so that they can drain a failing node.
-   */
-  private static JsonNode audited(
-      RequestGuard.Handler<AppCaller> handler, AuthenticatedRequest<AppCaller> request) {
-    request.audit().requireWritable();
-    JsonNode plain = handler.answer(request);
-    request.audit().handled();
-    request.audit().requireWritten();
-    return plain;
-  }
-
   private void requireOperator(Wallet wallet, boolean admitsBackupOperators) {
     KmsConfig.Auth now = settings.current().auth();
     List<Wallet> operators = now.operators();
@@ -338,18 +298,19 @@ public class PersonGuard {
                 : admitsBackupOperators ? " or KMS_BACKUP_OPERATORS" : ""));
   }
 
-  private AuthenticatedRequest<AppCaller> asApp(Opened opened, AppId app, GatePermit permit) {
-    InboundRequest request = opened.steps().request();
-    Wallet wallet = opened.proof().wallet();
-    // A person has no instance, so the instance id is 0.
-    return new AuthenticatedRequest<>(
-        new AppCaller(app, BigInteger.ZERO, opened.sealed().key(), wallet),
-        opened.proof(),
-        permit,
-        request,
-        opened.sealed().json(),
-        opened.body(),
-        opened.steps().audit(),
-        cost -> limits.checkCost(request.client(), wallet, cost));
+  private Route asApp(AppId app, GatePermit permit, RequestAudit audit, Handler handler) {
+    return (form, sent, body) -> {
+      Wallet wallet = form.proof.wallet();
+      AppRequest request =
+          new AppRequest(
+              new AuthenticatedRequest(form, permit, sent.json(), body, audit),
+              // A person has no instance, so the instance id is 0.
+              new AppCaller(app, BigInteger.ZERO, sent.key(), wallet),
+              cost -> limits.checkCost(form.request.client(), wallet, cost));
+      JsonNode plain = request.answerWith(handler);
+      audit.handled();
+      audit.requireWritten();
+      return plain;
+    };
   }
 }

@@ -145,15 +145,14 @@ public final class RequestAudit {
     handled = true;
   }
 
-  /** The request was answered with {@code error}. */
-  public void refused(KmsException error) {
-    boolean fault = error.kind() == KmsException.Kind.INTERNAL;
-    ended(fault ? Outcome.FAILED : Outcome.REFUSED, error.code());
-  }
-
-  /** The request was answered with a fault of this node. */
-  public void failed() {
-    ended(Outcome.FAILED, KmsException.Kind.INTERNAL.code());
+  /** The request was answered with a refusal, or with a fault of this node. */
+  public void failed(Throwable failure) {
+    if (failure instanceof KmsException error) {
+      boolean fault = error.kind() == KmsException.Kind.INTERNAL;
+      ended(fault ? Outcome.FAILED : Outcome.REFUSED, error.code());
+    } else {
+      ended(Outcome.FAILED, KmsException.Kind.INTERNAL.code());
+    }
   }
 
   /**
@@ -188,14 +187,12 @@ public final class RequestAudit {
   public Response of(Supplier<Response> work) {
     try {
       return work.get();
-    } catch (KmsException e) {
-      refused(e);
-      throw e;
+
     } catch (WebApplicationException e) {
-      ended(Outcome.REFUSED, Errors.body(e.getResponse().getStatus()).code());
+      ended(Outcome.REFUSED, Errors.body(e.getResponse().getStatus()).path("code").asString(""));
       throw e;
     } catch (RuntimeException | Error e) {
-      failed();
+      failed(e);
       throw e;
     } finally {
       write();

@@ -14,19 +14,15 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.Proof;
+import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
-import io.novakms.auth.ResponseSigner.ProvenIdentity;
+import io.novakms.http.guard.CallerPolicies.Known;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.AppLoads;
 import io.novakms.metrics.NodeMetrics;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.TeePublicKey;
-import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
-import io.novakms.peer.Peer;
-import io.novakms.registry.AppCaller;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.TeeCaller;
 import jakarta.enterprise.context.Dependent;
@@ -36,7 +32,9 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -55,19 +53,8 @@ public class RequestGuard {
   private final GuardParts parts;
   private final AppLoads loads;
 
-  /** A caller that has proven its wallet at an open gate, and that the registry knows. */
-  private record Known<C>(
-      CallerPolicy<C> policy,
-      GatePermit permit,
-      Proof proof,
-      C caller,
-      TeePublicKey key,
-      Optional<AppId> app) {
-    /** Returns the app, whose instances share their limits, or else the member's wallet. */
-    Object owner() {
-      return app.isPresent() ? app.get() : proof.wallet();
-    }
-  }
+  /** Returns the plaintext of the response to an admitted request. */
+  private interface Route extends BiFunction<Known, AuthenticatedRequest, JsonNode> {}
 
   /** The guard of this node. */
   @Inject
@@ -89,34 +76,15 @@ public class RequestGuard {
     this.loads = metrics.appLoads();
   }
 
-  /** Proves to anyone who this node is; see {@link ResponseSigner#identity}. */
-  public ProvenIdentity identity(String nonce) {
-    return parts.signer().identity(nonce);
-  }
-
-  /** Proves to a member that this node has left; see {@link ResponseSigner#removal}. */
-  public ProvenIdentity removal(String nonce, long block) {
-    return parts.signer().removal(nonce, block);
-  }
-
-  /** Proves to anyone what this node runs; see {@link ResponseSigner#attestation}. */
-  public Optional<ResponseSigner.AttestedKey> attestation(byte[] nonce) {
-    return parts.signer().attestation(nonce);
-  }
-
-  /**
-   * What a route does for an authenticated caller.
-   *
-   * @param <C> what the registry knows of the caller
-   */
+  /** What a route does for a caller that acts for an app. */
   @FunctionalInterface
-  public interface Handler<C> {
+  public interface Handler {
     /**
      * The answer, in plain.
      *
      * @throws KmsException where the request is refused
      */
-    JsonNode answer(AuthenticatedRequest<C> request);
+    JsonNode answer(AppRequest request);
   }
 
   /**
@@ -127,53 +95,50 @@ public class RequestGuard {
    * @param handler the route
    * @throws KmsException where the request is refused before the registry knows the caller
    */
-  public Response answerApp(HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(callers.apps(), request, action, AcceptedForms.ENVELOPE_OR_CHANNEL, handler);
+  public Response answerApp(HttpServletRequest request, String action, Handler handler) {
+    return audited(request, action, AcceptedForms.ENVELOPE_OR_CHANNEL, handler);
   }
 
   /** As {@link #answerApp}, for a route that exists only in channels. */
-  public Response answerAppInChannel(
-      HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(callers.apps(), request, action, AcceptedForms.CHANNEL, handler);
+  public Response answerAppInChannel(HttpServletRequest request, String action, Handler handler) {
+    return audited(request, action, AcceptedForms.CHANNEL, handler);
   }
 
   /** Answers an app's request to open a channel. */
   public Response openChannel(HttpServletRequest request) {
-    return audited(
-        callers.apps(),
-        request,
-        ChannelOpening.ACTION,
-        AcceptedForms.OPENING,
-        new ChannelOpening(parts.channels()));
+    Handler opening = new ChannelOpening(parts.channels());
+    return audited(request, ChannelOpening.ACTION, AcceptedForms.OPENING, opening);
   }
 
   /** As {@link #answerApp}, of a request whose body, if it has one, is not read. */
-  public Response answerAppWithoutBody(
-      HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(callers.apps(), request, action, AcceptedForms.WITHOUT_BODY, handler);
+  public Response answerAppWithoutBody(HttpServletRequest request, String action, Handler handler) {
+    return audited(request, action, AcceptedForms.WITHOUT_BODY, handler);
   }
 
   /** As {@link #answerApp}, of a request of a peer. */
-  public Response answerPeer(HttpServletRequest request, String action, Handler<Peer> handler) {
-    return audited(callers.peers(), request, action, AcceptedForms.ENVELOPE, handler);
+  public Response answerPeer(
+      HttpServletRequest request, String action, Function<AuthenticatedRequest, JsonNode> handler) {
+    GuardSteps steps =
+        new GuardSteps(parts, Actor.Kind.PEER, AcceptedForms.ENVELOPE, request, action);
+    // Replication goes on without the audit log, since most of it causes no events.
+    return steps.audit().of(() -> answer(steps, (_, admitted) -> handler.apply(admitted)));
   }
 
-  private <C> Response audited(
-      CallerPolicy<C> policy,
-      HttpServletRequest received,
-      String action,
-      AcceptedForms accepted,
-      Handler<C> handler) {
-    CallerKind kind = policy.kind();
-    GuardSteps steps = new GuardSteps(parts, kind, accepted, received, Actor.Kind.of(kind), action);
-    return steps.audit().of(() -> metered(policy, steps, accepted, handler));
+  private Response audited(
+      HttpServletRequest request, String action, AcceptedForms accepted, Handler handler) {
+    GuardSteps steps = new GuardSteps(parts, Actor.Kind.APP, accepted, request, action);
+    Route route =
+        (known, admitted) -> {
+          CallerRates rates = known.rates().orElseThrow();
+          return new AppRequest(admitted, rates.caller(), rates::weighed).answerWith(handler);
+        };
+    return steps.audit().of(() -> metered(steps, accepted, route));
   }
 
   /** Answers, and counts the response as load of the caller's app, unless it opens a channel. */
-  private <C> Response metered(
-      CallerPolicy<C> policy, GuardSteps steps, AcceptedForms accepted, Handler<C> handler) {
+  private Response metered(GuardSteps steps, AcceptedForms accepted, Route route) {
     try {
-      Response response = answer(policy, steps, handler);
+      Response response = answer(steps, route);
       if (accepted != AcceptedForms.OPENING || response.getStatus() != HttpServletResponse.SC_OK) {
         steps.audit().app().ifPresent(app -> loads.record(app, response.getStatus()));
       }
@@ -185,41 +150,46 @@ public class RequestGuard {
   }
 
   /** Runs all steps. A refusal outside {@link #answerSealed} is thrown, and is not sealed. */
-  private <C> Response answer(CallerPolicy<C> policy, GuardSteps steps, Handler<C> handler) {
+  private Response answer(GuardSteps steps, Route route) {
     InboundRequest request = steps.request();
-    try (GatePermit permit = steps.get(GATE, () -> policy.enter().apply(gate))) {
+    CallerKind kind = steps.kind();
+    RateLimits limits = callers.limits();
+    try (GatePermit permit = steps.get(GATE, () -> callers.enter(kind, gate))) {
       steps.requireJsonType();
-      steps.check(RATE_LIMIT, () -> policy.rates().received(request));
-      Proof proof = steps.get(PROOF, () -> authenticate(policy.kind(), steps));
-      steps.check(RATE_LIMIT, () -> policy.rates().proven(request, proof.wallet()));
-      Known<C> known = steps.get(REGISTRY, () -> lookUp(policy, permit, steps, proof));
+      if (kind == CallerKind.APP) {
+        steps.check(RATE_LIMIT, () -> limits.requests().check(request.client()));
+      }
+      Proof proof = steps.get(PROOF, () -> steps.authenticate(Optional.empty()));
+      if (kind == CallerKind.APP) {
+        steps.check(RATE_LIMIT, () -> limits.checkInstance(request.client(), proof.wallet()));
+      }
+      Known known = steps.get(REGISTRY, () -> callers.lookUp(permit, proof, steps));
       steps.audit().known(known.app());
       Form form =
           steps.get(PROOF, () -> steps.chooseForm(proof, known.app(), Optional.of(known.key())));
-      return TeeCaller.as(known.owner(), () -> answerSigned(known, steps, form, handler));
+      return TeeCaller.as(known.owner(), () -> answerSigned(known, steps, form, route));
     }
   }
 
-  private <C> Response answerSigned(
-      Known<C> known, GuardSteps steps, Form form, Handler<C> handler) {
+  private Response answerSigned(Known known, GuardSteps steps, Form form, Route route) {
     // The signature covers only that of the request, so the TEE makes it meanwhile.
     Consumer<ResponseBuilder> signature = form.beginSignature();
-    ResponseBuilder response = answerSealed(known, steps, form, handler);
-    known.policy().rates().answered(steps.request(), known.proof().wallet(), known.caller());
+    ResponseBuilder response = answerSealed(known, steps, form, route);
+    known.rates().ifPresent(CallerRates::answered);
     steps.request().memory().coverAnswer();
     signature.accept(response);
-    return steps.withNextNonce(response, known.proof());
+    return steps.withNextNonce(response, form.proof);
   }
 
   /** Runs the steps whose refusals and faults are sealed for the caller. */
-  private <C> ResponseBuilder answerSealed(
-      Known<C> known, GuardSteps steps, Form form, Handler<C> handler) {
-    CallerPolicy<C> policy = known.policy();
+  private ResponseBuilder answerSealed(Known known, GuardSteps steps, Form form, Route route) {
+    BodyLimit limit = callers.bodyLimit(steps.kind());
     SealedBody sealed;
     try {
-      steps.check(RATE_LIMIT, () -> form.countRate(policy.rates(), known.caller()));
-      steps.check(BODY, () -> policy.share().accept(known.caller(), steps.request().memory()));
-      sealed = steps.get(BODY, () -> form.read(known.key(), policy.bodyLimit()));
+      steps.check(
+          RATE_LIMIT, () -> known.rates().ifPresent(own -> own.registered(form.opensChannel())));
+      steps.check(BODY, () -> known.enterShare(steps.request().memory()));
+      sealed = steps.get(BODY, () -> form.read(known.key(), limit));
     } catch (RuntimeException e) {
       steps.request().memory().ofRefused(known.owner());
       return steps.sealFailure(form, SealedBody.unread(known.key()), e);
@@ -227,9 +197,12 @@ public class RequestGuard {
 
     // From here on, a response gives its ciphertext the same name as the request did.
     try {
-      JsonNode body = steps.get(ENVELOPE, () -> form.open(sealed, policy.bodyLimit()));
+      JsonNode body = steps.get(ENVELOPE, () -> form.open(sealed, limit));
       known.app().ifPresent(app -> steps.request().size().addRequest(body));
-      JsonNode result = handle(known, steps, sealed, body, handler);
+      JsonNode result =
+          route.apply(
+              known,
+              new AuthenticatedRequest(form, known.permit(), sealed.json(), body, steps.audit()));
       known.app().ifPresent(app -> steps.request().size().addResponse(result));
       steps.audit().handled();
       ResponseBuilder response = steps.sealSuccess(form, sealed, body, result);
@@ -238,55 +211,5 @@ public class RequestGuard {
     } catch (RuntimeException e) {
       return steps.sealFailure(form, sealed, e);
     }
-  }
-
-  private Proof authenticate(CallerKind kind, GuardSteps steps) {
-    return steps.authenticate(header -> parts.authentication().authenticate(kind, header));
-  }
-
-  private static <C> Known<C> lookUp(
-      CallerPolicy<C> policy, GatePermit permit, GuardSteps steps, Proof proof) {
-    C caller = registered(policy, permit, steps, proof);
-    return new Known<>(
-        policy, permit, proof, caller, policy.key().apply(caller), policy.app().apply(caller));
-  }
-
-  /** Returns what the registry knows of the caller, and counts a refusal against its rate. */
-  private static <C> C registered(
-      CallerPolicy<C> policy, GatePermit permit, GuardSteps steps, Proof proof) {
-    InboundRequest request = steps.request();
-    try {
-      return policy.registered().find(permit, proof, steps.audit());
-    } catch (KmsException e) {
-      if (e.kind() == KmsException.Kind.UNAUTHORIZED || e.kind() == KmsException.Kind.FORBIDDEN) {
-        policy.rates().unregistered(request, proof.wallet());
-      } else {
-        policy.rates().unanswered(request);
-      }
-      throw e;
-    }
-  }
-
-  private <C> JsonNode handle(
-      Known<C> known, GuardSteps steps, SealedBody sealed, JsonNode body, Handler<C> handler) {
-    InboundRequest request = steps.request();
-    Wallet wallet = known.proof().wallet();
-    if (known.policy().kind() == CallerKind.APP) {
-      // Replication goes on without the audit log, since most of it causes no events.
-      steps.audit().requireWritable();
-    }
-    AuthenticatedRequest<C> authenticated =
-        new AuthenticatedRequest<>(
-            known.caller(),
-            known.proof(),
-            known.permit(),
-            request,
-            sealed.json(),
-            body,
-            steps.audit(),
-            cost -> known.policy().rates().weighed(request, wallet, known.caller(), cost));
-    JsonNode result = handler.answer(authenticated);
-    authenticated.requireAllowed();
-    return result;
   }
 }

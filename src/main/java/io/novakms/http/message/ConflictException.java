@@ -1,6 +1,7 @@
 package io.novakms.http.message;
 
 import io.novakms.model.KmsException;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What is there is not what a request starts from; nothing has changed (protocol, section 6). */
 public final class ConflictException extends KmsException {
@@ -34,7 +35,10 @@ public final class ConflictException extends KmsException {
     return new ConflictException(code, why, this);
   }
 
-  ErrorBody body() {
-    return new ErrorBody(code(), getMessage(), version, updatedAtMs);
+  /** Adds what is known of the present value to the error's {@code body}. */
+  void describeIn(ObjectNode body) {
+    if (version != null) {
+      body.put("version", version).put("updated_at_ms", updatedAtMs);
+    }
   }
 }

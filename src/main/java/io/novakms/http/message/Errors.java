@@ -13,18 +13,13 @@ import io.novakms.sync.lookup.UndecidedException;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.lang.System.Logger.Level;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Turns what went wrong into an answer in the protocol's shape (section 6). */
 public final class Errors {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
-
-  /** The one text that a caller gets to read about a fault of this node. */
-  private static final ErrorBody FAULT =
-      new ErrorBody(
-          Kind.INTERNAL.code(), "internal error; search this node's log for the X-Request-Id");
 
   private Errors() {}
 
@@ -44,77 +39,84 @@ public final class Errors {
     };
   }
 
-  /** The answer to {@code error}. A fault of this node is told to the log only. */
-  public static Response answer(KmsException error) {
-    boolean fault = error.kind() == Kind.INTERNAL;
-    LOG.log(fault ? Level.ERROR : Level.DEBUG, () -> "answered with " + error.code(), error);
-    ResponseBuilder answer = answer(status(error.kind()), fault ? FAULT : body(error));
-    if (error instanceof RateLimitedException limited) {
-      answer.header(HttpHeaders.RETRY_AFTER, limited.retryAfter().toSeconds());
+  /** The answer to {@code failure}. A fault of this node is told to the log only. */
+  public static Response answer(Throwable failure) {
+    Kind kind = Kind.INTERNAL;
+    if (failure instanceof KmsException error) {
+      kind = error.kind();
+      Level level = kind == Kind.INTERNAL ? Level.ERROR : Level.DEBUG;
+      LOG.log(level, () -> "answered with " + error.code(), error);
+    } else {
+      LOG.log(Level.ERROR, "a request failed", failure);
     }
-    if (error instanceof BusyException busy) {
-      answer.header(HttpHeaders.RETRY_AFTER, busy.retryAfter().toSeconds());
-    }
-    if (error instanceof UndecidedException undecided) {
-      answer.header(HttpHeaders.RETRY_AFTER, undecided.retryAfter().toSeconds());
-    }
-    return answer.build();
+    Long retryAfterSeconds =
+        switch (failure) {
+          case RateLimitedException limited -> limited.retryAfter().toSeconds();
+          case BusyException busy -> busy.retryAfter().toSeconds();
+          case UndecidedException undecided -> undecided.retryAfter().toSeconds();
+          default -> null;
+        };
+    return Response.status(status(kind))
+        .type(MediaType.APPLICATION_JSON_TYPE)
+        .entity(body(failure))
+        .header(HttpHeaders.RETRY_AFTER, retryAfterSeconds)
+        .build();
   }
 
-  /** Returns the body of {@code response}, with the values that only the caller may read. */
-  public static ObjectNode bodyInEnvelope(Response response, KmsException error) {
-    ObjectNode body = (ObjectNode) Json.tree(response.getEntity());
-    if (error instanceof NotGrantedException refusal) {
-      return body.put("message", refusal.sealedMessage());
-    }
-    return error instanceof PolicyDeniedException denial
-        ? body.put("message", denial.messageWithValues())
-        : body;
+  /** Returns the body for {@code failure}, with the values that only the caller may read. */
+  public static ObjectNode bodyInEnvelope(Throwable failure) {
+    ObjectNode body = body(failure);
+    return switch (failure) {
+      case NotGrantedException refusal -> body.put("message", refusal.sealedMessage());
+      case PolicyDeniedException denial -> body.put("message", denial.messageWithValues());
+      default -> body;
+    };
   }
 
-  /** The answer to an unexpected failure: no detail, but in the log, under the request's id. */
-  public static Response fault(Throwable fault) {
-    LOG.log(Level.ERROR, "a request failed", fault);
-    return answer(status(Kind.INTERNAL), FAULT).build();
+  /** Returns a new copy of the body for {@code failure}. It has no detail of a fault. */
+  public static ObjectNode body(Throwable failure) {
+    if (!(failure instanceof KmsException error) || error.kind() == Kind.INTERNAL) {
+      return body(status(Kind.INTERNAL));
+    }
+    ObjectNode body = body(error.code(), error.getMessage());
+    switch (error) {
+      case ConflictException conflict -> conflict.describeIn(body);
+      case NotServedException notServed -> body.put("reason", notServed.reason());
+      case BudgetExceededException exceeded -> {
+        body.put("budget", exceeded.budget()).put("remaining", exceeded.remaining().toString());
+        exceeded.retryAfterSeconds().ifPresent(wait -> body.put("retry_after_seconds", wait));
+      }
+      default -> {}
+    }
+    return body;
   }
 
-  private static ErrorBody body(KmsException error) {
-    if (error instanceof BudgetExceededException exceeded) {
-      return ErrorBody.of(exceeded);
-    }
-    if (error instanceof NotServedException notServed) {
-      return ErrorBody.of(notServed);
-    }
-    return error instanceof ConflictException conflict
-        ? conflict.body()
-        : new ErrorBody(error.code(), error.getMessage());
-  }
-
-  private static ResponseBuilder answer(int status, ErrorBody body) {
-    return Response.status(status).type(MediaType.APPLICATION_JSON_TYPE).entity(body);
+  private static ObjectNode body(String code, String message) {
+    return JsonNodeFactory.instance.objectNode().put("code", code).put("message", message);
   }
 
   /**
    * What is said where the server or JAX-RS itself refuses a request, with nothing known but the
    * status: a route that does not exist, a method that it does not have, a malformed header.
    */
-  public static ErrorBody body(int status) {
+  public static ObjectNode body(int status) {
     return switch (status) {
-      case 404 -> new ErrorBody(Kind.NOT_FOUND.code(), "there is no such route; GET / lists them");
+      case 404 -> body(Kind.NOT_FOUND.code(), "there is no such route; GET / lists them");
       case 405 ->
-          new ErrorBody(
+          body(
               Kind.METHOD_NOT_ALLOWED.code(),
               "this route does not support the method; see the Allow header");
-      case 406 -> new ErrorBody("not_acceptable", "the Accept header must allow application/json");
-      case 412 -> new ErrorBody("precondition_failed", "If-Match does not match the current ETag");
-      case 413 -> new ErrorBody(Kind.TOO_LARGE.code(), "the request is larger than is allowed");
-      case 415 ->
-          new ErrorBody("unsupported_media_type", "a body has to be sent as application/json");
-      case 503 -> new ErrorBody(Kind.UNAVAILABLE.code(), "this node can't answer now");
+      case 406 -> body("not_acceptable", "the Accept header must allow application/json");
+      case 412 -> body("precondition_failed", "If-Match does not match the current ETag");
+      case 413 -> body(Kind.TOO_LARGE.code(), "the request is larger than is allowed");
+      case 415 -> body("unsupported_media_type", "a body has to be sent as application/json");
+      case 503 -> body(Kind.UNAVAILABLE.code(), "this node can't answer now");
       default ->
           status >= 400 && status < 500
-              ? new ErrorBody(Kind.BAD_REQUEST.code(), "the request is malformed")
-              : FAULT;
+              ? body(Kind.BAD_REQUEST.code(), "the request is malformed")
+              : body(
+                  Kind.INTERNAL.code(),
+                  "internal error; search this node's log for the X-Request-Id");
     };
   }
 }

@@ -24,6 +24,6 @@ public class FaultMapper implements ExceptionMapper<Throwable> {
 
   static Response answer(HttpServletRequest request, Throwable fault) {
     request.setAttribute(FAULT, fault);
-    return Errors.fault(fault);
+    return Errors.answer(fault);
   }
 }

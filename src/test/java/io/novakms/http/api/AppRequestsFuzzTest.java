@@ -30,10 +30,10 @@ class AppRequestsFuzzTest {
     List<Consumer<ObjectNode>> readers =
         List.of(
             body -> assertThat(DeriveRequest.of(body).length()).isBetween(1, 1024),
-            body -> DataDeleteRequest.of(new Fields(body)),
+            body -> WriteAttempt.ofDeletion(new Fields(body)),
             body -> assertThat(SignRequest.of(body).signable(new Work()).input()).isNotNull(),
             body ->
-                assertThat(DataWriteRequest.of(new Fields(body), 100).value().length)
+                assertThat(WriteAttempt.ofWrite(new Fields(body), 100).plain().length)
                     .isLessThanOrEqualTo(100),
             body -> BINDING.requireFits(body.path("bound"), 1000, Duration.ofSeconds(1)));
     for (Consumer<ObjectNode> reader : readers) {

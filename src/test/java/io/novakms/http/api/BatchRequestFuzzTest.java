@@ -73,11 +73,11 @@ class BatchRequestFuzzTest {
 
   private static void read(JsonNode operation) {
     switch (operation.get("op").asString("")) {
-      case "put" -> DataWriteRequest.of(new Fields(operation), 100);
+      case "put" -> WriteAttempt.ofWrite(new Fields(operation), 100);
       case "derive" -> DeriveRequest.of(operation);
       case "public_key" -> PublicKeyRequest.of(new Fields(operation));
       case "sign" -> assertThat(SignRequest.of(operation).signable(new Work()).input()).isNotNull();
-      default -> DataDeleteRequest.of(new Fields(operation));
+      default -> WriteAttempt.ofDeletion(new Fields(operation));
     }
   }
 }

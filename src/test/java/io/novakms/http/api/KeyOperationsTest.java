@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.http.guard.RequestGuard.Handler;
-import io.novakms.registry.AppCaller;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.Payments;
@@ -155,7 +154,7 @@ class KeyOperationsTest {
     };
   }
 
-  private Handler<AppCaller> handler(String operation) {
+  private Handler handler(String operation) {
     return switch (operation) {
       case "derive" -> keys::derive;
       case "sign" -> keys::sign;

@@ -79,7 +79,7 @@ class LockRequestsRefusalTest {
     assertStatus(refused, 503, "may lack some of the app's secrets");
   }
 
-  private Handler<AppCaller> handler(String route) {
+  private Handler handler(String route) {
     return switch (route) {
       case "list" -> requests::list;
       case "disable" -> requests::disable;

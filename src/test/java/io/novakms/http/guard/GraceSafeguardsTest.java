@@ -9,7 +9,6 @@ import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.registry.AppCaller;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.VersionStatus;
 import io.novakms.testing.GuardedNode;
@@ -125,7 +124,7 @@ class GraceSafeguardsTest {
 
   @Test
   void operationThatNeedsTheChainIsRefused() {
-    Handler<AppCaller> write =
+    Handler write =
         request -> {
           request.requireChain("a write");
           return object();

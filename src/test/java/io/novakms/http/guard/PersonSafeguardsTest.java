@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.node.Gate;
-import io.novakms.registry.AppCaller;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.RawHttp.Answer;
@@ -138,7 +137,7 @@ class PersonSafeguardsTest {
     return send(request -> {});
   }
 
-  private Answer send(Consumer<AuthenticatedRequest<AppCaller>> work) {
+  private Answer send(Consumer<AppRequest> work) {
     return guarded.asAdmin(
         admin,
         object(),

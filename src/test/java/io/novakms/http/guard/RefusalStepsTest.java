@@ -8,7 +8,6 @@ import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.KmsException;
-import io.novakms.registry.AppCaller;
 import io.novakms.testing.Exposition;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.RawHttp.Answer;
@@ -69,7 +68,7 @@ class RefusalStepsTest {
   }
 
   /** Prepares {@code fault}, and returns the handler of the request that meets it. */
-  private Handler<AppCaller> cause(Fault fault, CallerKind kind, TestCaller caller) {
+  private Handler cause(Fault fault, CallerKind kind, TestCaller caller) {
     switch (fault) {
       case CLOSED_GATE -> guarded.node.heart.close();
       case BAD_SIGNATURE -> guarded.headers.put(kind.signatureHeader(), "not hex");
@@ -91,7 +90,7 @@ class RefusalStepsTest {
     return request -> object();
   }
 
-  private Answer send(CallerKind kind, TestCaller caller, Handler<AppCaller> handler) {
+  private Answer send(CallerKind kind, TestCaller caller, Handler handler) {
     ObjectNode body = object().put("text", "x".repeat(50_000));
     return kind == CallerKind.APP
         ? guarded.asApp(caller, body, handler)

@@ -13,7 +13,6 @@ import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.node.Gate;
-import io.novakms.registry.AppCaller;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.RawHttp.Answer;
@@ -44,17 +43,16 @@ class RequestSafeguardsTest {
   private final GuardedNode guarded = new GuardedNode(Map.of("KMS_AUDIT_REQUIRED", "true"));
   private final TestCaller app = guarded.newInstance();
 
-  static Stream<Named<ObjLongConsumer<AuthenticatedRequest<AppCaller>>>> reservations() {
+  static Stream<Named<ObjLongConsumer<AppRequest>>> reservations() {
     return Stream.of(
-        Named.of("texts", AuthenticatedRequest::reserveTexts),
-        Named.of("copies", AuthenticatedRequest::reserveCopies),
-        Named.of("answer", AuthenticatedRequest::reserveAnswer));
+        Named.of("texts", AppRequest::reserveTexts),
+        Named.of("copies", AppRequest::reserveCopies),
+        Named.of("answer", AppRequest::reserveAnswer));
   }
 
   @ParameterizedTest
   @MethodSource("reservations")
-  void handlerCannotReserveMoreMemoryThanIsFree(
-      ObjLongConsumer<AuthenticatedRequest<AppCaller>> reserve) {
+  void handlerCannotReserveMoreMemoryThanIsFree(ObjLongConsumer<AppRequest> reserve) {
     guarded.leaveMemory(100_000);
 
     assertOk(send(request -> reserve.accept(request, 1_000)));
@@ -234,7 +232,7 @@ class RequestSafeguardsTest {
     request.ofMember(peer.wallet());
   }
 
-  private Answer send(Consumer<AuthenticatedRequest<AppCaller>> work) {
+  private Answer send(Consumer<AppRequest> work) {
     return guarded.asApp(
         app,
         object(),
