@@ -45,32 +45,17 @@ public record Actor(
 
   /** The node that writes the log. */
   public static Actor self() {
-    return new Actor(
-        Kind.NODE,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        true,
-        Optional.empty());
+    return of(Kind.NODE, Optional.empty(), Optional.empty(), true);
   }
 
   /** An operator. */
   public static Actor operator(Optional<String> user, Optional<String> address) {
-    return new Actor(
-        Kind.OPERATOR, Optional.empty(), Optional.empty(), user, address, true, Optional.empty());
+    return of(Kind.OPERATOR, user, address, true);
   }
 
   /** The member with {@code wallet}, which it has proven to hold. */
   public static Actor peer(Wallet wallet) {
-    return new Actor(
-        Kind.PEER,
-        Optional.of(wallet),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        true,
-        Optional.empty());
+    return of(Kind.PEER, Optional.empty(), Optional.empty(), true).proven(wallet);
   }
 
   /** The same caller, found to hold the key of the custodian called {@code name}. */
@@ -80,14 +65,13 @@ public record Actor(
 
   /** A caller of {@code kind} at {@code address}, without a proof yet. */
   public static Actor unproven(Kind kind, String address) {
+    return of(kind, Optional.empty(), Optional.of(address), false);
+  }
+
+  private static Actor of(
+      Kind kind, Optional<String> user, Optional<String> address, boolean isKnown) {
     return new Actor(
-        kind,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(address),
-        false,
-        Optional.empty());
+        kind, Optional.empty(), Optional.empty(), user, address, isKnown, Optional.empty());
   }
 
   /** The same caller, with its wallet proven; the wallet may be unregistered. */

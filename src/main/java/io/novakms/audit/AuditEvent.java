@@ -37,6 +37,12 @@ public record AuditEvent(
     this(action, actor, target, outcome, detail, request, Optional.empty(), Optional.empty());
   }
 
+  /** Returns the event of something that was done outside a request, and has no target. */
+  public static AuditEvent done(String action, Actor actor, String detail) {
+    return new AuditEvent(
+        action, actor, Optional.empty(), Outcome.OK, Optional.of(detail), Optional.empty());
+  }
+
   /** Returns this event as that of a call which took {@code time}. */
   public AuditEvent taking(Duration time) {
     return new AuditEvent(

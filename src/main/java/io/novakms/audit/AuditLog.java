@@ -1,5 +1,6 @@
 package io.novakms.audit;
 
+import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.JsonMappers;
 import io.novakms.crypto.Sha256;
@@ -215,12 +216,7 @@ public final class AuditLog {
   private BooleanSupplier appendOwn(String action) {
     AuditEvent event =
         new AuditEvent(
-            action,
-            Actor.self(),
-            Optional.empty(),
-            AuditEvent.Outcome.OK,
-            Optional.empty(),
-            Optional.empty());
+            action, Actor.self(), Optional.empty(), Outcome.OK, Optional.empty(), Optional.empty());
     return isOn() ? run.append(List.of(text(line(event)))) : () -> false;
   }
 
@@ -230,7 +226,7 @@ public final class AuditLog {
     line.put("outcome", event.outcome().name().toLowerCase(Locale.ROOT));
     event.detail().ifPresent(detail -> line.put("detail", detail));
     event.actor().writeTo(line);
-    if (event.action().equals(GRANT_ISSUE) && event.outcome() != AuditEvent.Outcome.REFUSED) {
+    if (event.action().equals(GRANT_ISSUE) && event.outcome() != Outcome.REFUSED) {
       event.actor().grant().ifPresent(grant -> terms(line, grant));
     }
     event.target().ifPresent(target -> name(line, target));

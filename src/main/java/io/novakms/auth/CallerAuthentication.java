@@ -55,16 +55,12 @@ public final class CallerAuthentication {
    * @return empty where the headers would prove nothing
    */
   public Optional<Wallet> recognize(UnaryOperator<String> header, Optional<ChannelRoute> route) {
-    return Stream.of(CallerKind.APP, CallerKind.PEER)
-        .filter(kind -> header.apply(kind.signatureHeader()) != null)
-        .findFirst()
-        .flatMap(kind -> recognize(kind, header, route));
-  }
-
-  private Optional<Wallet> recognize(
-      CallerKind kind, UnaryOperator<String> header, Optional<ChannelRoute> route) {
+    Optional<CallerKind> claimed =
+        Stream.of(CallerKind.APP, CallerKind.PEER)
+            .filter(kind -> header.apply(kind.signatureHeader()) != null)
+            .findFirst();
     try {
-      return Optional.of(proofs.signer(kind, Credentials.read(kind, header), route));
+      return claimed.map(kind -> proofs.signer(kind, Credentials.read(kind, header), route));
     } catch (KmsException e) {
       return Optional.empty();
     }

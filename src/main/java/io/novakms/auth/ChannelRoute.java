@@ -42,11 +42,7 @@ public record ChannelRoute(String method, String path, String digest, Optional<S
         .map(sent -> SORTED.matcher(sent).replaceFirst("$2&$1"))
         .map(QUERY::matcher)
         .filter(Matcher::matches)
-        .map(parts -> new ChannelRoute(method, path, parts.group(1), ticketOf(parts)));
-  }
-
-  private static Optional<String> ticketOf(Matcher query) {
-    return Optional.ofNullable(query.group(2));
+        .map(it -> new ChannelRoute(method, path, it.group(1), Optional.ofNullable(it.group(2))));
   }
 
   /** Returns whether {@code text} has the form of a ticket. */

@@ -2,7 +2,6 @@ package io.novakms.auth;
 
 import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -21,13 +20,6 @@ public record Credentials(
     String timestamp,
     Optional<String> wallet,
     Optional<GrantToken> grant) {
-  /** Checks that everything is there. */
-  public Credentials {
-    Objects.requireNonNull(signature);
-    Objects.requireNonNull(nonce);
-    Objects.requireNonNull(timestamp);
-    Objects.requireNonNull(wallet);
-  }
 
   /** Creates credentials without a grant. */
   public Credentials(String signature, String nonce, String timestamp, Optional<String> wallet) {

@@ -3,12 +3,11 @@ package io.novakms.auth;
 import io.novakms.model.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
@@ -27,9 +26,8 @@ final class NoncePool<K> {
   private final long validNanos;
   private final Ticker ticker;
 
-  private final ReentrantLock lock = new ReentrantLock();
   // In the order of issue, which is the order of expiry, since all are valid equally long.
-  private final Map<Nonce, Entry<K>> unused = new LinkedHashMap<>();
+  private final SequencedMap<Nonce, Entry<K>> unused = new LinkedHashMap<>();
   private final Map<K, Set<Nonce>> unusedByOwner = new HashMap<>();
   private final OwnerCounter<K> counts = new OwnerCounter<>();
 
@@ -41,32 +39,22 @@ final class NoncePool<K> {
   }
 
   /** Puts {@code nonce}, which is fresh, in. */
-  void add(Nonce nonce, K owner) {
-    lock.lock();
-    try {
-      long now = ticker.nanos();
-      removeExpired(now);
-      unused.put(nonce, new Entry<>(owner, now));
-      unusedByOwner.computeIfAbsent(owner, o -> new LinkedHashSet<>()).add(nonce);
-      counts.increment(owner);
-      if (counts.count(owner) > capacityPerOwner) {
-        remove(oldestOf(owner));
-      } else if (unused.size() > capacity) {
-        remove(oldestOf(counts.leader()));
-      }
-    } finally {
-      lock.unlock();
+  synchronized void add(Nonce nonce, K owner) {
+    long now = ticker.nanos();
+    removeExpired(now);
+    unused.put(nonce, new Entry<>(owner, now));
+    unusedByOwner.computeIfAbsent(owner, o -> new LinkedHashSet<>()).add(nonce);
+    counts.increment(owner);
+    if (counts.count(owner) > capacityPerOwner) {
+      remove(oldestOf(owner));
+    } else if (unused.size() > capacity) {
+      remove(oldestOf(counts.leader()));
     }
   }
 
   /** Whether {@link #take} would give {@code nonce} now to an owner that {@code mayUse} allows. */
-  boolean contains(Nonce nonce, Predicate<K> mayUse) {
-    lock.lock();
-    try {
-      return isUsable(nonce, mayUse);
-    } finally {
-      lock.unlock();
-    }
+  synchronized boolean contains(Nonce nonce, Predicate<K> mayUse) {
+    return isUsable(nonce, mayUse);
   }
 
   /**
@@ -74,27 +62,17 @@ final class NoncePool<K> {
    *
    * @return true for exactly one of any number of calls with the same nonce
    */
-  boolean take(Nonce nonce, Predicate<K> mayUse) {
-    lock.lock();
-    try {
-      boolean usable = isUsable(nonce, mayUse);
-      if (usable) {
-        remove(nonce);
-      }
-      return usable;
-    } finally {
-      lock.unlock();
+  synchronized boolean take(Nonce nonce, Predicate<K> mayUse) {
+    boolean usable = isUsable(nonce, mayUse);
+    if (usable) {
+      remove(nonce);
     }
+    return usable;
   }
 
   /** How many nonces are held, expired ones included that were not removed yet. */
-  int size() {
-    lock.lock();
-    try {
-      return unused.size();
-    } finally {
-      lock.unlock();
-    }
+  synchronized int size() {
+    return unused.size();
   }
 
   private boolean isUsable(Nonce nonce, Predicate<K> mayUse) {
@@ -107,14 +85,8 @@ final class NoncePool<K> {
   }
 
   private void removeExpired(long now) {
-    Iterator<Map.Entry<Nonce, Entry<K>>> oldestFirst = unused.entrySet().iterator();
-    while (oldestFirst.hasNext()) {
-      Map.Entry<Nonce, Entry<K>> oldest = oldestFirst.next();
-      if (!isExpired(oldest.getValue(), now)) {
-        return;
-      }
-      oldestFirst.remove();
-      forget(oldest.getKey(), oldest.getValue().owner());
+    while (!unused.isEmpty() && isExpired(unused.firstEntry().getValue(), now)) {
+      remove(unused.firstEntry().getKey());
     }
   }
 
@@ -123,10 +95,7 @@ final class NoncePool<K> {
   }
 
   private void remove(Nonce nonce) {
-    forget(nonce, unused.remove(nonce).owner());
-  }
-
-  private void forget(Nonce nonce, K owner) {
+    K owner = unused.remove(nonce).owner();
     Set<Nonce> others = unusedByOwner.get(owner);
     others.remove(nonce);
     if (others.isEmpty()) {

@@ -111,7 +111,7 @@ public final class ProofOfPossession {
             : message(kind, credentials.nonce(), self.get(), credentials.timestamp()) + suffix;
     String text = credentials.grant().map(grant -> grant.proofText(usual)).orElse(usual);
     Wallet signer = recovered(text, signature);
-    if (credentials.wallet().isPresent() && !claims(credentials.wallet(), signer)) {
+    if (credentials.wallet().isPresent() && !claims(credentials.wallet().get(), signer)) {
       throw notProven(null);
     }
     return signer;
@@ -168,13 +168,12 @@ public final class ProofOfPossession {
   }
 
   private static Nonce nonce(CallerKind kind, Credentials credentials) {
-    return Nonce.parse(credentials.nonce())
-        .orElseThrow(
-            () ->
-                new UnprovenException(
-                    Flaw.MALFORMED,
-                    kind.nonceHeader() + " must be a nonce from GET /nonce, unchanged",
-                    null));
+    Optional<Nonce> nonce = Nonce.parse(credentials.nonce());
+    if (nonce.isEmpty()) {
+      throw new UnprovenException(
+          Flaw.MALFORMED, kind.nonceHeader() + " must be a nonce from GET /nonce, unchanged", null);
+    }
+    return nonce.get();
   }
 
   private void checkTimestamp(CallerKind kind, Credentials credentials) {
@@ -218,9 +217,9 @@ public final class ProofOfPossession {
     }
   }
 
-  private static boolean claims(Optional<String> wallet, Wallet signer) {
+  private static boolean claims(String wallet, Wallet signer) {
     try {
-      return wallet.map(Wallet::parse).filter(signer::equals).isPresent();
+      return Wallet.parse(wallet).equals(signer);
     } catch (IllegalArgumentException e) {
       return false;
     }

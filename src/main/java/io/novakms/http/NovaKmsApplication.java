@@ -54,7 +54,6 @@ public class NovaKmsApplication extends Application {
         CustodyResource.class,
         ConsoleResource.class,
         ConsoleEnabledFilter.class,
-        OpenApiResource.class,
         PrometheusResource.class,
         RouteTemplate.class,
         PublicLimitFilter.class,

@@ -45,21 +45,6 @@ public class RequestContextFilter implements Filter {
   @Inject private Provider<ClientAddressResolver> clients;
   @Inject private Provider<OwnRequests> own;
 
-  /** For the container, which injects. */
-  public RequestContextFilter() {}
-
-  /** For use without a container. */
-  public RequestContextFilter(
-      Provider<DirectRoutes> routes,
-      Provider<NodeMetrics> metrics,
-      Provider<ClientAddressResolver> clients,
-      Provider<OwnRequests> own) {
-    this.routes = routes;
-    this.metrics = metrics;
-    this.clients = clients;
-    this.own = own;
-  }
-
   /** Runs in a container, after all that is injected. */
   @Inject
   void keepBeans() {

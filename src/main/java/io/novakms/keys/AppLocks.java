@@ -5,6 +5,7 @@ import io.novakms.crypto.LenientJson;
 import io.novakms.keys.Lock.Disabled;
 import io.novakms.keys.Lock.Minimum;
 import io.novakms.model.Wallet;
+import io.novakms.sync.lookup.UndecidedException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,10 +51,9 @@ public final class AppLocks {
     this.all = all;
     List<Minimum> minimums = new ArrayList<>();
     for (Lock lock : all) {
-      if (lock instanceof Disabled disabled) {
-        byName.computeIfAbsent(disabled.name(), name -> new ArrayList<>()).add(disabled);
-      } else {
-        minimums.add((Minimum) lock);
+      switch (lock) {
+        case Disabled one -> byName.computeIfAbsent(one.name(), _ -> new ArrayList<>()).add(one);
+        case Minimum one -> minimums.add(one);
       }
     }
     this.nameLengths = byName.keySet().stream().mapToInt(String::length).distinct().toArray();
@@ -69,14 +69,11 @@ public final class AppLocks {
     if (!json.path(LOCKS).isArray() || !json.path(REVISION).isIntegralNumber()) {
       throw new IllegalArgumentException("the locks or their revision are missing");
     }
+    Predicate<JsonNode> isRevocation = entry -> entry.has(Revocations.GRANT);
     return new AppLocks(
         LenientJson.number(json.path(REVISION)),
-        json.path(LOCKS)
-            .valueStream()
-            .filter(one -> !one.has(Revocations.GRANT))
-            .map(AppLocks::lock)
-            .toList(),
-        Revocations.of(json.path(LOCKS).valueStream().filter(one -> one.has(Revocations.GRANT))),
+        json.path(LOCKS).valueStream().filter(isRevocation.negate()).map(AppLocks::lock).toList(),
+        Revocations.of(json.path(LOCKS).valueStream().filter(isRevocation)),
         LockHistory.of(json));
   }
 
@@ -93,13 +90,18 @@ public final class AppLocks {
     throw new IllegalArgumentException("a lock must have a name or a minimum generation");
   }
 
-  /** Reads the result of {@link #encode}, and throws as {@link #of} does. */
+  /** Reads the result of {@link #encode}. An unreadable record must not count as an empty one. */
   static AppLocks decode(byte[] value) {
     try {
       return of(JSON.readTree(value));
-    } catch (JacksonException e) {
-      throw new IllegalArgumentException("the locks are not JSON", e);
+    } catch (JacksonException | IllegalArgumentException e) {
+      throw new UndecidedException(
+          "this node cannot read the app's locks: try a node of the newest release");
     }
+  }
+
+  static AppLocks decode(Optional<byte[]> value) {
+    return value.map(AppLocks::decode).orElse(NONE);
   }
 
   /** Returns a number that grows with each change. */
@@ -211,10 +213,9 @@ public final class AppLocks {
     ArrayNode locks = whole.putArray(LOCKS);
     for (Lock lock : all) {
       ObjectNode json = locks.addObject();
-      if (lock instanceof Disabled disabled) {
-        json.put(NAME, disabled.name());
-      } else {
-        json.put(MIN_GENERATION, ((Minimum) lock).generation());
+      switch (lock) {
+        case Disabled disabled -> json.put(NAME, disabled.name());
+        case Minimum lowest -> json.put(MIN_GENERATION, lowest.generation());
       }
       json.put(BY, lock.by().address()).put(AT_MS, lock.at().toEpochMilli());
       json.put(REVISION, lock.revision());

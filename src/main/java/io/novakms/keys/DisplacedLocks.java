@@ -41,7 +41,7 @@ public final class DisplacedLocks {
   }
 
   private void recover(VerifiedSecret secret, KeyRecordName name, byte[] value) {
-    AppLocks displaced = KeyLocks.decode(Optional.of(value));
+    AppLocks displaced = AppLocks.decode(value);
     Optional<AppLocks> joined = locks.local(secret, name.app()).recovering(displaced);
     if (joined.isEmpty()) {
       records.unmark(secret, name);
@@ -58,7 +58,7 @@ public final class DisplacedLocks {
           .updateInBackground(
               secret,
               KeyRecordName.of(KeyRecordName.LOCKS_KIND, name.app()),
-              decided -> joined(name.app(), KeyLocks.decode(decided), displaced))
+              decided -> joined(name.app(), AppLocks.decode(decided), displaced))
           .whenComplete(
               (done, failure) -> {
                 underWay.remove(name);

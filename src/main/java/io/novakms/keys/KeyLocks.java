@@ -63,7 +63,7 @@ public final class KeyLocks {
     this.members = members;
     this.clock = clock;
     this.branches = new LockBranches(clock);
-    this.view = records.view(KeyLocks::decode);
+    this.view = records.view(AppLocks::decode);
   }
 
   /**
@@ -120,7 +120,7 @@ public final class KeyLocks {
 
   /** Returns the locks that a majority has decided, and fails as {@link KeyRecords#read} does. */
   public AppLocks read(VerifiedSecret secret, AppId app) {
-    return decode(records.read(secret, KeyRecordName.of(KIND, app)));
+    return AppLocks.decode(records.read(secret, KeyRecordName.of(KIND, app)));
   }
 
   /** Returns the apps that have a lock in this node's copy, or an unreadable record. */
@@ -246,8 +246,8 @@ public final class KeyLocks {
       VerifiedSecret secret, AppId app, Manager manager, UnaryOperator<AppLocks> change) {
     KeyRecordName name = KeyRecordName.of(KIND, app);
     int maxBytes = maxBytes(secret, manager);
-    KeyRecords.Change update = present -> next(app, decode(present), maxBytes, change);
-    AppLocks locks = decode(records.update(secret, name, update));
+    KeyRecords.Change update = present -> next(app, AppLocks.decode(present), maxBytes, change);
+    AppLocks locks = AppLocks.decode(records.update(secret, name, update));
     // The members get this node's copy, which lacks the change if its disk is full.
     if (local(secret, app).revision() < locks.revision()) {
       throw new UndecidedException(
@@ -262,11 +262,9 @@ public final class KeyLocks {
 
   /** A fifth of the room is kept for the owner and operators, whom a thief must not block. */
   private int maxBytes(VerifiedSecret secret, Manager manager) {
-    long total =
-        records.names(secret, KIND).stream()
-            .mapToLong(name -> records.storedBytes(secret, name))
-            .sum();
-    int room = total < SHARED_BYTES ? KeyRecords.MAX_BYTES : GUARANTEED_BYTES;
+
+    int room =
+        records.totalBytes(secret, KIND) < SHARED_BYTES ? KeyRecords.MAX_BYTES : GUARANTEED_BYTES;
     return manager.liftsAny() ? room : room / 5 * 4;
   }
 
@@ -318,18 +316,5 @@ public final class KeyLocks {
 
   private static Instant time(Lock lock) {
     return lock.at().truncatedTo(ChronoUnit.SECONDS);
-  }
-
-  static AppLocks decode(Optional<byte[]> value) {
-    return value.map(KeyLocks::decode).orElse(AppLocks.NONE);
-  }
-
-  private static AppLocks decode(byte[] value) {
-    try {
-      return AppLocks.decode(value);
-    } catch (IllegalArgumentException e) {
-      throw new UndecidedException(
-          "this node cannot read the app's locks: try a node of the newest release");
-    }
   }
 }

@@ -136,7 +136,7 @@ public final class KeyRecords {
           .thenCompose(
               wallets ->
                   wallets.isEmpty()
-                      ? begin(secret, KeyRecordName.STARTED, sealing(secret, this::startTime))
+                      ? begin(secret, KeyRecordName.STARTED, this::startTime)
                       : CompletableFuture.completedFuture(null))
           .whenComplete((done, failure) -> isStarting.set(false));
     }
@@ -160,6 +160,11 @@ public final class KeyRecords {
         .stream()
         .flatMap(key -> KeyRecordName.parse(key).stream())
         .toList();
+  }
+
+  /** Returns the encrypted size of all values of one kind in this node's copy. */
+  public long totalBytes(VerifiedSecret secret, String kind) {
+    return names(secret, kind).stream().mapToLong(name -> storedBytes(secret, name)).sum();
   }
 
   /** Returns a view for a path on which decrypting and decoding would cost too much. */
@@ -191,7 +196,7 @@ public final class KeyRecords {
       VerifiedSecret secret, KeyRecordName name, Change change) {
     try {
       return isStarted(secret)
-          ? begin(secret, name, sealing(secret, change))
+          ? begin(secret, name, change)
           : CompletableFuture.failedFuture(
               new KmsException(Kind.CONFLICT, UPGRADE_PENDING, "not started yet"));
     } catch (KmsException e) {
@@ -245,9 +250,8 @@ public final class KeyRecords {
     return members.await(members.confirm(secret, asChanges(secret, name)));
   }
 
-  private CompletableFuture<Void> begin(
-      VerifiedSecret secret, KeyRecordName name, LedgerUpdate<?> update) {
-    return registers.start(secret, name.key(), update);
+  private CompletableFuture<Void> begin(VerifiedSecret secret, KeyRecordName name, Change change) {
+    return registers.start(secret, name.key(), sealing(secret, change));
   }
 
   private LedgerUpdate<Optional<byte[]>> sealing(VerifiedSecret secret, Change change) {

@@ -51,30 +51,26 @@ public record CallerList(Map<Wallet, Duration> idleTimes, int page, Optional<Boo
       throw malformed();
     }
     Map<Wallet, Duration> idleTimes = new LinkedHashMap<>();
-    for (Map.Entry<String, JsonNode> entry : list.properties()) {
-      JsonNode idle = entry.getValue();
-      if (!idle.isIntegralNumber() || !idle.canConvertToLong() || idle.longValue(0) < 0) {
-        throw malformed();
+    try {
+      for (Map.Entry<String, JsonNode> entry : list.properties()) {
+        long idleMs = SyncJson.whole(entry.getValue(), 0, Long.MAX_VALUE);
+        idleTimes.put(Wallet.parse(entry.getKey()), Duration.ofMillis(idleMs));
       }
-      try {
-        idleTimes.put(Wallet.parse(entry.getKey()), Duration.ofMillis(idle.longValue(0)));
-      } catch (IllegalArgumentException e) {
-        throw malformed();
-      }
+    } catch (IllegalArgumentException e) {
+      throw malformed();
     }
     JsonNode page = message.path(PAGE);
-    if (!page.isMissingNode()
-        && !(page.isInt() && page.intValue(0) >= 0 && page.intValue(0) < MAX_PAGES)) {
+    if (!page.isMissingNode() && !SyncJson.isWhole(page, 0, MAX_PAGES - 1)) {
       throw KmsException.badRequest("'page' must be a whole number from 0 to " + (MAX_PAGES - 1));
     }
-    Optional<JsonNode> more = Optional.of(message.path(MORE)).filter(JsonNode::isBoolean);
-    return new CallerList(
-        idleTimes, page.intValue(0), more.map(value -> value.booleanValue(false)));
+    JsonNode more = message.path(MORE);
+    Optional<Boolean> hasMore = more.isBoolean() ? more.booleanValueOpt() : Optional.empty();
+    return new CallerList(idleTimes, page.intValue(0), hasMore);
   }
 
   /** Returns the list as a request. */
   public ObjectNode request() {
-    return addTo(SyncJson.request(TYPE, Optional.empty()));
+    return addTo(SyncJson.request(TYPE));
   }
 
   /** Returns the list as a response. */

@@ -27,8 +27,7 @@ public final class ClaimBatch {
 
   /** Returns the request with these {@linkplain ClaimRequest#toEntry entries}. */
   public static ObjectNode request(IncarnationView view, List<ObjectNode> entries) {
-    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
-    IncarnationViewJson.write(body, view);
+    ObjectNode body = IncarnationViewJson.write(SyncJson.request(TYPE), view);
     body.putArray(CLAIMS).addAll(entries);
     return body;
   }
@@ -56,8 +55,7 @@ public final class ClaimBatch {
    * stands for a request that failed.
    */
   public static ObjectNode response(IncarnationView view, List<ObjectNode> entries) {
-    ObjectNode body = SyncJson.ok();
-    IncarnationViewJson.write(body, view);
+    ObjectNode body = IncarnationViewJson.write(SyncJson.ok(), view);
     body.putArray(RESULTS).addAll(entries);
     return body;
   }

@@ -39,8 +39,7 @@ public record ClaimPageRequest(IncarnationView view, Optional<RecordKey> after) 
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
-    IncarnationViewJson.write(body, view);
+    ObjectNode body = IncarnationViewJson.write(SyncJson.request(TYPE), view);
     after.ifPresent(recordKey -> recordKey.writeTo(body.putObject(AFTER)));
     return body;
   }

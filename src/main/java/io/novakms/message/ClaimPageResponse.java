@@ -75,8 +75,7 @@ public record ClaimPageResponse(
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok();
-    IncarnationViewJson.write(json, memory);
+    ObjectNode json = IncarnationViewJson.write(SyncJson.ok(), memory);
     json.put(MORE, more).put(SINCE, sinceMs);
     for (KeyClaim claim : claims) {
       ObjectNode one = json.withArrayProperty(CLAIMS).addObject();

@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.List;
@@ -48,11 +47,7 @@ public record ClaimRequest(
    * @throws KmsException BAD_REQUEST where it is malformed
    */
   public static ClaimRequest of(JsonNode body, Wallet caller) {
-    try {
-      return read(body, view(body, caller));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "the claim is malformed", e);
-    }
+    return KmsException.parse(() -> read(body, view(body, caller)), "the claim is malformed");
   }
 
   /** Reads all fields but the view, and throws IllegalArgumentException if one is malformed. */
@@ -81,14 +76,12 @@ public record ClaimRequest(
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = toEntry();
-    IncarnationViewJson.write(body, view);
-    return body;
+    return IncarnationViewJson.write(toEntry(), view);
   }
 
   /** Returns the request without its view, as an entry of a {@link ClaimBatch}. */
   public ObjectNode toEntry() {
-    ObjectNode body = SyncJson.request(type(), Optional.empty());
+    ObjectNode body = SyncJson.request(type());
     recordKey.writeTo(body);
     ballot.ifPresent(one -> body.put(PROMISE, one.toString()));
     proposal.ifPresent(one -> one.writeTo(body));

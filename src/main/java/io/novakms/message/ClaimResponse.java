@@ -55,11 +55,8 @@ public record ClaimResponse(
    */
   public static ClaimResponse of(JsonNode answer, Wallet peer) {
     SyncJson.requireOk(answer, "its response does not state its promise");
-    try {
-      return read(answer, ClaimRequest.view(answer, peer));
-    } catch (IllegalArgumentException e) {
-      throw new NotAcknowledgedException("its answer to a claim is malformed");
-    }
+    return SyncJson.read(
+        () -> read(answer, ClaimRequest.view(answer, peer)), "its answer to a claim is malformed");
   }
 
   /** Reads all fields but the view, and throws IllegalArgumentException if one is malformed. */
@@ -75,9 +72,7 @@ public record ClaimResponse(
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok();
-    IncarnationViewJson.write(json, view);
-    return json.setAll(toEntry());
+    return IncarnationViewJson.write(SyncJson.ok(), view).setAll(toEntry());
   }
 
   /** Returns the response without its view, as an entry of a {@link ClaimBatch}. */

@@ -47,7 +47,6 @@ public record DeltaRequest(
       body.put(TELL_EPOCH, true);
     }
     view.ifPresent(statement -> IncarnationViewJson.write(body, statement));
-    body.set(SyncJson.DATA, data.json());
-    return body;
+    return body.set(SyncJson.DATA, data.json());
   }
 }

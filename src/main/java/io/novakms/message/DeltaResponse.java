@@ -78,7 +78,7 @@ public record DeltaResponse(
   }
 
   private static long count(JsonNode answer, String name, int sent) {
-    return Math.max(0, Math.min(sent, LenientJson.coerced(answer.path(name))));
+    return Math.clamp(LenientJson.coerced(answer.path(name)), 0, sent);
   }
 
   private static Map<String, Long> reasons(JsonNode json) {
@@ -101,13 +101,9 @@ public record DeltaResponse(
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok();
-    json.put(TOTAL, total);
-    json.put(MERGED, merged);
-    json.put(SKIPPED, skipped);
-    json.put(REJECTED, rejected);
-    ObjectNode why = json.putObject(SKIP_REASONS);
-    skipReasons.forEach(why::put);
+    ObjectNode json = SyncJson.ok().put(TOTAL, total).put(MERGED, merged);
+    json.put(SKIPPED, skipped).put(REJECTED, rejected);
+    skipReasons.forEach(json.putObject(SKIP_REASONS)::put);
     epoch.ifPresent(text -> json.put(SyncJson.EPOCH, text));
     view.ifPresent(statement -> IncarnationViewJson.write(json, statement));
     return json;

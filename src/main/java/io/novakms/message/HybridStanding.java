@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -41,9 +40,7 @@ public record HybridStanding(boolean isRequired, Map<AppId, List<Wallet>> envelo
       JsonNode wallets = response.path(WALLETS).path(id.asString(""));
       apps.put(
           AppId.parse(id.asString("")),
-          StreamSupport.stream(wallets.spliterator(), false)
-              .map(wallet -> Wallet.parse(wallet.asString("")))
-              .toList());
+          wallets.valueStream().map(wallet -> Wallet.parse(wallet.asString(""))).toList());
     }
     return response.hasNonNull(MODE)
         ? Optional.of(

@@ -36,22 +36,20 @@ final class IncarnationViewJson {
 
   private IncarnationViewJson() {}
 
-  /** Adds the fields to {@code body}. */
-  static void write(ObjectNode body, IncarnationView view) {
+  /** Adds the fields to {@code body}, and returns it. */
+  static ObjectNode write(ObjectNode body, IncarnationView view) {
     body.put(INCARNATION, view.incarnation());
     ObjectNode incarnations = body.putObject(INCARNATIONS);
     view.known()
         .byWallet()
         .forEach((wallet, incarnation) -> incarnations.put(wallet.address(), incarnation));
+    return body;
   }
 
-  /** Adds the fields of a whole memory to {@code body}. */
-  static void write(ObjectNode body, MemoryState memory) {
-    write(body, memory.view());
-    body.put(CAUGHT_UP, memory.isCaughtUp());
-    if (memory.isInDebt()) {
-      body.put(IN_DEBT, true);
-    }
+  /** Adds the fields of a whole memory to {@code body}, and returns it. */
+  static ObjectNode write(ObjectNode body, MemoryState memory) {
+    write(body, memory.view()).put(CAUGHT_UP, memory.isCaughtUp());
+    return memory.isInDebt() ? body.put(IN_DEBT, true) : body;
   }
 
   /**
@@ -101,9 +99,6 @@ final class IncarnationViewJson {
   }
 
   private static boolean isIncarnation(JsonNode incarnation) {
-    return incarnation.isIntegralNumber()
-        && incarnation.canConvertToLong()
-        && incarnation.longValue(0) >= 1
-        && incarnation.longValue(0) <= MAX_INCARNATION;
+    return SyncJson.isWhole(incarnation, 1, MAX_INCARNATION);
   }
 }

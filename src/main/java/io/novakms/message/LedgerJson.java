@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,12 +25,8 @@ public final class LedgerJson {
    * @throws KmsException BAD_REQUEST if it is malformed
    */
   public static long keyRecordDigest(JsonNode request) {
-    try {
-      return request.has(KEY_RECORD_DIGEST)
-          ? Hashes.read(request.get(KEY_RECORD_DIGEST), 1).first()
-          : 0;
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'" + KEY_RECORD_DIGEST + "' must be one hash", e);
-    }
+    JsonNode digest = request.get(KEY_RECORD_DIGEST);
+    String malformed = "'" + KEY_RECORD_DIGEST + "' must be one hash";
+    return digest == null ? 0 : KmsException.parse(() -> Hashes.read(digest, 1).first(), malformed);
   }
 }

@@ -38,7 +38,7 @@ public record LockPage(Copy copy, RecordData data, Optional<String> next) {
 
   /** Returns the request for the first page, or for the one {@code after} a key. */
   public static ObjectNode request(Optional<String> after) {
-    ObjectNode request = SyncJson.request(TYPE, Optional.empty());
+    ObjectNode request = SyncJson.request(TYPE);
     after.ifPresent(key -> request.put(AFTER, key));
     return request;
   }

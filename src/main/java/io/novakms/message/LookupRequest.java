@@ -5,7 +5,6 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import java.util.List;
-import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -54,8 +53,7 @@ public record LookupRequest(MemoryState memory, List<RecordKey> keys) {
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
-    IncarnationViewJson.write(body, memory);
+    ObjectNode body = IncarnationViewJson.write(SyncJson.request(TYPE), memory);
     keys.forEach(recordKey -> recordKey.writeTo(body.withArrayProperty(KEYS).addObject()));
     return body;
   }

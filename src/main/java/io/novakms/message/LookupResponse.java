@@ -50,10 +50,7 @@ public record LookupResponse(MemoryState memory, int whole, RecordData data) {
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok();
-    IncarnationViewJson.write(json, memory);
-    json.put(WHOLE, whole);
-    json.set(SyncJson.DATA, data.json());
-    return json;
+    ObjectNode json = IncarnationViewJson.write(SyncJson.ok(), memory);
+    return json.put(WHOLE, whole).set(SyncJson.DATA, data.json());
   }
 }

@@ -51,9 +51,7 @@ public final class MembershipJson {
 
   /** Returns a shallow copy of {@code message} with {@code digest}. */
   public static ObjectNode withDigest(ObjectNode message, String digest) {
-    ObjectNode copy = JsonNodeFactory.instance.objectNode();
-    copy.setAll(message);
-    return copy.put(DIGEST, digest);
+    return message.objectNode().setAll(message).put(DIGEST, digest);
   }
 
   /** Adds the whole log to {@code message}. */
@@ -117,14 +115,9 @@ public final class MembershipJson {
   }
 
   private static ChainPosition position(JsonNode json) {
-    return new ChainPosition(number(json.path(SECONDS)), number(json.path(BLOCK)));
-  }
-
-  private static long number(JsonNode json) {
-    if (!json.isIntegralNumber() || !json.canConvertToLong()) {
-      throw new IllegalArgumentException("a block's time and number must be integers");
-    }
-    return json.longValue(0);
+    long seconds = SyncJson.whole(json.path(SECONDS), Long.MIN_VALUE, Long.MAX_VALUE);
+    return new ChainPosition(
+        seconds, SyncJson.whole(json.path(BLOCK), Long.MIN_VALUE, Long.MAX_VALUE));
   }
 
   private static ArrayNode wallets(Set<Wallet> wallets) {

@@ -30,11 +30,7 @@ public record MembershipReport(
    * @throws KmsException BAD_REQUEST if it is malformed
    */
   public static MembershipReport ofRequest(JsonNode request, Wallet sender) {
-    try {
-      return read(request, sender);
-    } catch (IllegalArgumentException e) {
-      throw KmsException.badRequest("the membership report is malformed");
-    }
+    return KmsException.parse(() -> read(request, sender), "the membership report is malformed");
   }
 
   /**
@@ -44,11 +40,7 @@ public record MembershipReport(
    */
   public static MembershipReport ofResponse(JsonNode response, Wallet sender) {
     SyncJson.requireOk(response, "its response is not a membership report");
-    try {
-      return read(response, sender);
-    } catch (IllegalArgumentException e) {
-      throw new NotAcknowledgedException("its membership report is malformed");
-    }
+    return SyncJson.read(() -> read(response, sender), "its membership report is malformed");
   }
 
   private static MembershipReport read(JsonNode json, Wallet sender) {

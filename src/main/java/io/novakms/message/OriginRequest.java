@@ -2,7 +2,6 @@ package io.novakms.message;
 
 import io.novakms.attestation.OriginRecord;
 import java.util.List;
-import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Asks a member for the origin records of its master secret, and answers that request. */
@@ -14,7 +13,7 @@ public final class OriginRequest {
 
   /** Returns the request as it goes into the envelope. */
   public static ObjectNode request() {
-    return SyncJson.request(TYPE, Optional.empty());
+    return SyncJson.request(TYPE);
   }
 
   /** Returns the response with {@code records}. */

@@ -40,7 +40,7 @@ public record OutageReport(boolean readsFail, Duration readAge, Findings finding
 
   /** Returns a request. Its random {@code challenge} keeps a host from replaying a response. */
   public static ObjectNode request(String challenge) {
-    return SyncJson.request(TYPE, Optional.empty()).put(CHALLENGE, challenge);
+    return SyncJson.request(TYPE).put(CHALLENGE, challenge);
   }
 
   /**
@@ -72,7 +72,7 @@ public record OutageReport(boolean readsFail, Duration readAge, Findings finding
   }
 
   private static Duration age(JsonNode ms) {
-    if (!ms.isIntegralNumber() || !ms.canConvertToLong() || ms.longValue(0) < 0) {
+    if (!SyncJson.isWhole(ms, 0, Long.MAX_VALUE)) {
       throw malformed();
     }
     return Duration.ofMillis(Math.min(ms.longValue(0), MAX_AGE_MS));

@@ -5,6 +5,7 @@ import io.novakms.store.DataRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -59,14 +60,10 @@ public record Predecessor(long atMs, long mark, long shownMs, List<RecordStamp> 
    * @throws NotAcknowledgedException if one is malformed
    */
   static Map<RecordKey, Predecessor> allOf(JsonNode response) {
-    try {
-      return response
-          .path(FIELD)
-          .valueStream()
-          .collect(Collectors.toMap(RecordKey::of, Predecessor::of, (first, second) -> first));
-    } catch (IllegalArgumentException e) {
-      throw new NotAcknowledgedException("its list of predecessors is malformed");
-    }
+    Stream<JsonNode> all = response.path(FIELD).valueStream();
+    return SyncJson.read(
+        () -> all.collect(Collectors.toMap(RecordKey::of, Predecessor::of, (first, _) -> first)),
+        "its list of predecessors is malformed");
   }
 
   private static Predecessor of(JsonNode json) {

@@ -116,8 +116,7 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
 
   /** Returns the request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
-    IncarnationViewJson.write(body, view);
+    ObjectNode body = IncarnationViewJson.write(SyncJson.request(TYPE), view);
     for (Question question : questions) {
       ObjectNode json = body.withArrayProperty(LookupRequest.KEYS).addObject();
       switch (question) {

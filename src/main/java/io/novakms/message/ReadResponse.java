@@ -152,8 +152,7 @@ public record ReadResponse(
 
   /** Returns the response as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok();
-    IncarnationViewJson.write(json, memory);
+    ObjectNode json = IncarnationViewJson.write(SyncJson.ok(), memory);
     ArrayNode all = json.put(HAS_CLAIMS, hasClaims).putArray(ANSWERS);
     for (Answer answer : answers) {
       ObjectNode one = all.addObject();

@@ -39,13 +39,10 @@ public record RecordData(JsonNode json) {
    *
    * @throws NotAcknowledgedException where it has none
    */
-  static RecordData ofSnapshot(JsonNode answer) {
+  public static RecordData ofSnapshot(JsonNode answer) {
     SyncJson.requireOk(answer, "its answer is not a snapshot");
-    try {
-      return new RecordData(answer.path(SyncJson.DATA));
-    } catch (KmsException e) {
-      throw new NotAcknowledgedException("its snapshot is malformed");
-    }
+    return SyncJson.read(
+        () -> new RecordData(answer.path(SyncJson.DATA)), "its snapshot is malformed");
   }
 
   /** The records of each app by itself; those under what is no app's id are left out. */

@@ -107,9 +107,6 @@ public final class RecordReader {
 
   /** A whole number from 0 on; a fraction or a number in quotes is none. */
   private static long number(JsonNode json) {
-    if (!json.isIntegralNumber() || !json.canConvertToLong() || json.longValue(0) < 0) {
-      throw new IllegalArgumentException("a whole number is needed, 0 or more");
-    }
-    return json.longValue(0);
+    return SyncJson.whole(json, 0, Long.MAX_VALUE);
   }
 }

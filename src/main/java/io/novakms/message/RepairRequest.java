@@ -121,7 +121,7 @@ public record RepairRequest(
 
   /** The request as it goes into the envelope. It names no sender, which keeps it small. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
+    ObjectNode body = SyncJson.request(TYPE);
     digest.ifPresent(
         all -> {
           body.put(DIGEST, Hashes.of(all.sum()).toString());
@@ -140,14 +140,7 @@ public record RepairRequest(
    * @throws IllegalArgumentException where {@code json} is none
    */
   static int number(JsonNode json, int end) {
-    if (!json.isIntegralNumber() || !json.canConvertToInt()) {
-      throw new IllegalArgumentException("a whole number is needed");
-    }
-    int number = json.intValue(0);
-    if (number < 0 || number >= end) {
-      throw new IllegalArgumentException("a number from 0 to " + (end - 1) + " is needed");
-    }
-    return number;
+    return (int) SyncJson.whole(json, 0, end - 1);
   }
 
   private static List<Integer> numbers(JsonNode json, int end, int most) {

@@ -6,7 +6,6 @@ import io.novakms.model.Wallet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -67,7 +66,8 @@ public record RotationRequest(
       return new RotationRequest(
           Action.valueOf(SyncJson.text(body, ACTION).toUpperCase(Locale.ROOT)),
           candidate(body),
-          StreamSupport.stream(body.path(RECIPIENTS).spliterator(), false)
+          body.path(RECIPIENTS)
+              .valueStream()
               .map(wallet -> Wallet.parse(wallet.asString("")))
               .toList());
     } catch (IllegalArgumentException e) {
@@ -91,9 +91,7 @@ public record RotationRequest(
 
   /** Returns the request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json =
-        SyncJson.request(TYPE, Optional.empty())
-            .put(ACTION, action.name().toLowerCase(Locale.ROOT));
+    ObjectNode json = SyncJson.request(TYPE).put(ACTION, action.name().toLowerCase(Locale.ROOT));
     candidate.ifPresent(hash -> json.put(CANDIDATE, hash.toString()));
     if (action == Action.HOLD) {
       ArrayNode list = json.putArray(RECIPIENTS);

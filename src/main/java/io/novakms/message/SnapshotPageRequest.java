@@ -45,7 +45,7 @@ public record SnapshotPageRequest(
     if (limit.isMissingNode() || limit.isNull()) {
       return Optional.empty();
     }
-    if (!limit.isIntegralNumber() || !limit.canConvertToInt() || limit.intValue(0) < 1) {
+    if (!SyncJson.isWhole(limit, 1, Integer.MAX_VALUE)) {
       throw KmsException.badRequest("'limit' has to be a whole number, 1 or more");
     }
     return Optional.of(limit.intValue(0));

@@ -4,6 +4,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import java.util.Optional;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -68,6 +69,11 @@ public final class SyncJson {
     return body;
   }
 
+  /** The beginning of a request that names no sender. */
+  static ObjectNode request(String type) {
+    return request(type, Optional.empty());
+  }
+
   /** The beginning of an answer. */
   static ObjectNode ok() {
     return JsonNodeFactory.instance.objectNode().put(STATUS, SyncJson.OK);
@@ -82,5 +88,35 @@ public final class SyncJson {
     if (!SyncJson.OK.equals(answer.path(STATUS).stringValue(null))) {
       throw new NotAcknowledgedException(otherwise);
     }
+  }
+
+  /** Returns what {@code reader} makes of a response, or refuses that as {@code malformed}. */
+  static <T> T read(Supplier<T> reader, String malformed) {
+    try {
+      return reader.get();
+    } catch (IllegalArgumentException | KmsException e) {
+      throw new NotAcknowledgedException(malformed);
+    }
+  }
+
+  /** Returns whether {@code json} is a whole number from {@code min} to {@code max}. */
+  static boolean isWhole(JsonNode json, long min, long max) {
+    return json.isIntegralNumber()
+        && json.canConvertToLong()
+        && json.longValue(0) >= min
+        && json.longValue(0) <= max;
+  }
+
+  /**
+   * Returns a whole number from {@code min} to {@code max}. A fraction or a string is none.
+   *
+   * @throws IllegalArgumentException if {@code json} is anything else
+   */
+  static long whole(JsonNode json, long min, long max) {
+    if (!isWhole(json, min, max)) {
+      throw new IllegalArgumentException(
+          "a whole number from " + min + " to " + max + " is needed");
+    }
+    return json.longValue(0);
   }
 }

@@ -28,7 +28,7 @@ public final class TransferJson {
       return own;
     }
     JsonNode bytes = request.get(MAX_BYTES);
-    if (!bytes.isIntegralNumber() || !bytes.canConvertToLong() || bytes.longValue(0) < 1) {
+    if (!SyncJson.isWhole(bytes, 1, Long.MAX_VALUE)) {
       throw KmsException.badRequest("'max_bytes' must be a whole number, 1 or more");
     }
     return new BatchLimit(own.records(), Math.min(own.weight(), bytes.longValue(0)), own.weigher());

@@ -2,9 +2,9 @@ package io.novakms.message;
 
 import io.novakms.crypto.LenientJson;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -39,19 +39,14 @@ public record UncountedWrites(
   }
 
   static UncountedWrites of(JsonNode answer) {
-    try {
-      return new UncountedWrites(
-          LenientJson.coerced(answer.path(UNTIL), -1),
-          answer
-              .path(CLAIMED)
-              .valueStream()
-              .collect(
-                  Collectors.toMap(
-                      RecordKey::of, one -> LenientJson.coerced(one.path(PROMISED)), Math::max)),
-          Predecessor.allOf(answer));
-    } catch (IllegalArgumentException e) {
-      throw new NotAcknowledgedException("it does not say which records it counts");
+    Map<RecordKey, Long> promises = new HashMap<>();
+    for (JsonNode one : answer.path(CLAIMED)) {
+      RecordKey key =
+          SyncJson.read(() -> RecordKey.of(one), "it does not say which records it counts");
+      promises.merge(key, LenientJson.coerced(one.path(PROMISED)), Math::max);
     }
+    long untilMs = LenientJson.coerced(answer.path(UNTIL), -1);
+    return new UncountedWrites(untilMs, promises, Predecessor.allOf(answer));
   }
 
   /** Adds this to the answer to a {@code delta}. */

@@ -2,7 +2,6 @@ package io.novakms.node;
 
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditEvent;
-import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.config.TypedText;
 import io.novakms.diagnostics.LogContext;
 import java.lang.System.Logger.Level;
@@ -76,8 +75,6 @@ public final class DrainSwitch {
 
   private void record(String action, String detail) {
     Actor actor = Actor.operator(Optional.of(NAME), Optional.empty());
-    audit.accept(
-        new AuditEvent(
-            action, actor, Optional.empty(), Outcome.OK, Optional.of(detail), Optional.empty()));
+    audit.accept(AuditEvent.done(action, actor, detail));
   }
 }

@@ -37,14 +37,8 @@ public record Attested(List<String> measurements, List<String> signers) {
   }
 
   ObjectNode json() {
-    ObjectNode json = PolicyValues.object();
-    if (!measurements.isEmpty()) {
-      json.set(MEASUREMENTS, PolicyValues.array(measurements, PolicyValues::asText));
-    }
-    if (!signers.isEmpty()) {
-      json.set(SIGNERS, PolicyValues.array(signers, PolicyValues::asText));
-    }
-    return json;
+    ObjectNode json = PolicyValues.putAll(PolicyValues.object(), MEASUREMENTS, measurements);
+    return PolicyValues.putAll(json, SIGNERS, signers);
   }
 
   boolean admits(String measurement, String signer) {

@@ -17,12 +17,12 @@ import tools.jackson.databind.node.ObjectNode;
  * @param max the highest total, in the unit of the charged values
  */
 public record Budget(String name, BigInteger max, Duration window) {
+  static final String CHARGE = "charge";
   static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
 
   private static final int MAX_BUDGETS = 8;
   private static final BigInteger MIN_SECONDS = BigInteger.valueOf(60);
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
-  private static final String CHARGE = "charge";
 
   /** Parses a policy's {@code budgets}, and returns them sorted by name. */
   static List<Budget> parseAll(String path, JsonNode json) {
@@ -58,13 +58,6 @@ public record Budget(String name, BigInteger max, Duration window) {
             (at, name) -> requireName(at, name.stringValue(null)),
             PolicyValues::asText)
         : List.of();
-  }
-
-  /** Adds the normal form of a {@code charge} to {@code json}, unless it is empty. */
-  static void writeCharge(List<String> names, ObjectNode json) {
-    if (!names.isEmpty()) {
-      json.set(CHARGE, PolicyValues.array(names, PolicyValues::asText));
-    }
   }
 
   private static String requireName(String path, String name) {

@@ -39,9 +39,7 @@ public record Callers(
         integer(fields, MIN_VERSION),
         integer(fields, MIN_AGE),
         PolicyValues.hexSet(fields, MEASUREMENTS, PolicyValues.WORD_BYTES),
-        fields.has(ATTESTED)
-            ? Optional.of(Attested.parse(fields.path(ATTESTED), fields.get(ATTESTED)))
-            : Optional.empty());
+        fields.optional(ATTESTED, Attested::parse));
   }
 
   private static Optional<BigInteger> integer(StrictFields fields, String name) {
@@ -52,9 +50,7 @@ public record Callers(
     ObjectNode json = PolicyValues.object();
     minVersion.ifPresent(min -> json.put(MIN_VERSION, min.toString()));
     minVersionAgeSeconds.ifPresent(min -> json.put(MIN_AGE, min.toString()));
-    if (!measurements.isEmpty()) {
-      json.set(MEASUREMENTS, PolicyValues.array(measurements, PolicyValues::asText));
-    }
+    PolicyValues.putAll(json, MEASUREMENTS, measurements);
     attested.ifPresent(images -> json.set(ATTESTED, images.json()));
     return json;
   }

@@ -36,11 +36,11 @@ public sealed interface Constraint {
     @Override
     public void check(String field, SignedValue value, Match match) {
       match.count(values.size());
-      match.require(field, isListed(value, match), "the value is not listed", () -> against(value));
-    }
-
-    private String against(SignedValue value) {
-      return AbiValue.contrast(value, values);
+      match.require(
+          field,
+          isListed(value, match),
+          "the value is not listed",
+          () -> AbiValue.contrast(value, values));
     }
 
     private boolean isListed(SignedValue value, Match match) {
@@ -103,8 +103,7 @@ public sealed interface Constraint {
       max.ifPresent(top -> json.put("max", top.toString()));
       maxSecondsAhead.ifPresent(seconds -> json.put("max_seconds_ahead", seconds.toString()));
       minRatio.ifPresent(ratio -> json.set("min_ratio", ratio.json()));
-      Budget.writeCharge(charge, json);
-      return json;
+      return PolicyValues.putAll(json, Budget.CHARGE, charge);
     }
 
     @Override

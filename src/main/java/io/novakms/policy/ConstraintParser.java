@@ -184,12 +184,9 @@ final class ConstraintParser {
       throw refused(path, "must not have a 'min' that exceeds its 'max'");
     }
     Optional<MinRatio> ratio =
-        Optional.of("min_ratio")
-            .filter(given::has)
-            .map(
-                name ->
-                    MinRatio.parse(
-                        given.path(name), given.get(name), siblings.types(), siblings.index()));
+        given.optional(
+            "min_ratio",
+            (at, json) -> MinRatio.parse(at, json, siblings.types(), siblings.index()));
     return new Constraint.Range(min, max, secondsAhead(given), ratio, Budget.parseCharge(given));
   }
 
@@ -204,9 +201,7 @@ final class ConstraintParser {
   }
 
   private static Optional<BigInteger> bound(StrictFields given, String name, int bits) {
-    return given.has(name)
-        ? Optional.of(PolicyValues.integer(given.path(name), given.get(name), bits))
-        : Optional.empty();
+    return given.optional(name, (at, value) -> PolicyValues.integer(at, value, bits));
   }
 
   private static void require(boolean applies, String path, String types) {

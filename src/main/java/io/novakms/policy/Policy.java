@@ -70,17 +70,9 @@ public final class Policy {
     if (rules.size() > MAX_RULES) {
       throw refused(fields.path("allow"), "must have at most " + MAX_RULES + " rules");
     }
-    List<Budget> budgets =
-        fields.has("budgets")
-            ? Budget.parseAll(fields.path("budgets"), fields.get("budgets"))
-            : List.of();
+    List<Budget> budgets = fields.optional("budgets", Budget::parseAll).orElse(List.of());
     requireChargesMatch(rules, budgets);
-    return new Policy(
-        fields.has("callers")
-            ? Optional.of(Callers.parse(fields.path("callers"), fields.get("callers")))
-            : Optional.empty(),
-        rules,
-        budgets);
+    return new Policy(fields.optional("callers", Callers::parse), rules, budgets);
   }
 
   private static void requireChargesMatch(List<Rule> rules, List<Budget> budgets) {
@@ -199,7 +191,8 @@ public final class Policy {
       rule.check(signable, time.block(), match);
       comparisons.accept(match.comparisons());
       if (!match.holds()) {
-        closest = new Miss(rule, match).closerOf(closest);
+        boolean isCloser = closest == null || match.closeness() > closest.match().closeness();
+        closest = isCloser ? new Miss(rule, match) : closest;
       } else if (match.needsNewerBlock()) {
         undecided = rule;
       } else {
@@ -224,11 +217,7 @@ public final class Policy {
   }
 
   /** A rule that does not allow a request. */
-  private record Miss(Rule rule, Match match) {
-    Miss closerOf(Miss earlier) {
-      return earlier == null || match.closeness() > earlier.match.closeness() ? this : earlier;
-    }
-  }
+  private record Miss(Rule rule, Match match) {}
 
   private static PolicyDeniedException denial(Signable signable, Miss closest) {
     String start = "the key's policy does not allow this; ";

@@ -69,9 +69,8 @@ final class PolicyValues {
 
   private static BigInteger integerOrNull(JsonNode value) {
     if (value.isIntegralNumber()) {
-      return value.bigIntegerValue(BigInteger.ZERO).bitLength() > SAFE_NUMBER_BITS
-          ? null
-          : value.bigIntegerValue(BigInteger.ZERO);
+      BigInteger number = value.bigIntegerValue(BigInteger.ZERO);
+      return number.bitLength() > SAFE_NUMBER_BITS ? null : number;
     }
     String text = value.isString() ? value.stringValue(null) : "";
     Matcher hex = HEX_NUMBER.matcher(text);
@@ -177,6 +176,11 @@ final class PolicyValues {
 
   static <T> ArrayNode array(List<T> elements, Function<T, JsonNode> normalForm) {
     return JsonNodeFactory.instance.arrayNode().addAll(elements.stream().map(normalForm).toList());
+  }
+
+  /** Adds {@code texts} to {@code json} as the array {@code name}, unless there are none. */
+  static ObjectNode putAll(ObjectNode json, String name, List<String> texts) {
+    return texts.isEmpty() ? json : json.set(name, array(texts, PolicyValues::asText));
   }
 
   static KmsException tooLarge() {

@@ -64,9 +64,7 @@ public record TransactionRule(
             PolicyValues.integer(rule, "max_value"),
             PolicyValues.integer(rule, "max_fee"),
             ContractCall.parse(rule),
-            rule.has("nonce_limit")
-                ? Optional.of(NonceLimit.parse(rule.path("nonce_limit"), rule.get("nonce_limit")))
-                : Optional.empty(),
+            rule.optional("nonce_limit", NonceLimit::parse),
             Budget.parseCharge(rule));
     if (parsed.isAnyContract() && (parsed.call.isEmpty() || parsed.maxValue.signum() != 0)) {
       throw refused(rule.path("to"), "can be \"any\" only with 'function' and a 'max_value' of 0");
@@ -106,7 +104,7 @@ public record TransactionRule(
         isAnyContract() ? PolicyValues.asText(ANY) : PolicyValues.array(to, PolicyValues::asText));
     call.ifPresent(allowed -> allowed.writeTo(rule));
     nonceLimit.ifPresent(limit -> rule.set("nonce_limit", limit.json()));
-    Budget.writeCharge(charge, rule);
+    PolicyValues.putAll(rule, Budget.CHARGE, charge);
     return PolicyValues.object().set("transaction", rule);
   }
 

@@ -33,9 +33,8 @@ public record TypedDataRule(
         PolicyValues.integer(rule, "chain_id"),
         PolicyValues.address(rule.path("verifying_contract"), rule.get("verifying_contract")),
         type,
-        rule.has("fields")
-            ? ConstraintParser.fields(rule.path("fields"), rule.get("fields"), primary(type), 1)
-            : new Constraint.Fields(List.of()));
+        rule.optional("fields", (at, json) -> ConstraintParser.fields(at, json, primary(type), 1))
+            .orElse(new Constraint.Fields(List.of())));
   }
 
   /** Returns the type of the message. */

@@ -7,9 +7,11 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.stream.Stream;
 import org.web3j.rlp.RlpEncoder;
 import org.web3j.rlp.RlpList;
 import org.web3j.rlp.RlpString;
+import org.web3j.rlp.RlpType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -41,14 +43,7 @@ public record Authorization(BigInteger chainId, Wallet address, BigInteger nonce
   /** Parses and encodes a signed entry of a transaction's authorization list. */
   static RlpList listEntry(String path, JsonNode json) {
     RpcFields fields = new RpcFields(path, json, SIGNED);
-    Authorization authorization = of(fields);
-    return new RlpList(
-        RlpString.create(authorization.chainId),
-        RlpString.create(authorization.address.bytes()),
-        RlpString.create(authorization.nonce),
-        RlpString.create(yParity(fields)),
-        RlpString.create(fields.uint256("r")),
-        RlpString.create(fields.uint256("s")));
+    return of(fields).encodedWith(yParity(fields), fields.uint256("r"), fields.uint256("s"));
   }
 
   @Override
@@ -58,13 +53,7 @@ public record Authorization(BigInteger chainId, Wallet address, BigInteger nonce
 
   @Override
   public byte[] input() {
-    return Keccak.hash(
-        MAGIC,
-        RlpEncoder.encode(
-            new RlpList(
-                RlpString.create(chainId),
-                RlpString.create(address.bytes()),
-                RlpString.create(nonce))));
+    return Keccak.hash(MAGIC, RlpEncoder.encode(encodedWith()));
   }
 
   /**
@@ -82,6 +71,14 @@ public record Authorization(BigInteger chainId, Wallet address, BigInteger nonce
         .put("yParity", quantity(parts.yParity()))
         .put("r", quantity(parts.r()))
         .put("s", quantity(parts.s()));
+  }
+
+  private RlpList encodedWith(BigInteger... signature) {
+    Stream<RlpString> own =
+        Stream.of(
+            RlpString.create(chainId), RlpString.create(address.bytes()), RlpString.create(nonce));
+    return new RlpList(
+        Stream.concat(own, Stream.of(signature).map(RlpString::create)).toArray(RlpType[]::new));
   }
 
   private static Authorization of(RpcFields fields) {

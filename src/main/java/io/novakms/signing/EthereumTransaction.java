@@ -91,7 +91,9 @@ public final class EthereumTransaction implements Signable {
             ? encode(chainId, BigInteger.ZERO, BigInteger.ZERO)
             : encode();
     if (unsigned.length + MAX_SIGNATURE_BYTES > MAX_BYTES) {
-      throw tooLarge();
+      throw new KmsException(
+          KmsException.Kind.TOO_LARGE,
+          "'" + PATH + "' is over " + MAX_BYTES + " bytes, which Ethereum nodes do not accept");
     }
   }
 
@@ -182,7 +184,8 @@ public final class EthereumTransaction implements Signable {
   }
 
   private Optional<Wallet> recipient(RpcFields fields) {
-    if (fields.has("to") && !(fields.get("to").isString() && isNoRecipient(fields.get("to")))) {
+    if (fields.has("to")
+        && fields.get("to").stringValueOpt().filter(NO_RECIPIENT::contains).isEmpty()) {
       return Optional.of(fields.address("to"));
     }
     if (data.length == 0 || type == TransactionType.EIP7702) {
@@ -190,10 +193,6 @@ public final class EthereumTransaction implements Signable {
           fields.path("to"), "is missing; only a contract creation of type 0, 1 or 2 may omit it");
     }
     return Optional.empty();
-  }
-
-  private static boolean isNoRecipient(JsonNode to) {
-    return NO_RECIPIENT.contains(to.stringValue(null));
   }
 
   /** Returns the signed fields in the order of EIP-155, EIP-2930, EIP-1559 or EIP-7702. */
@@ -261,11 +260,5 @@ public final class EthereumTransaction implements Signable {
     byte[] length = BigIntegers.asUnsignedByteArray(BigInteger.valueOf(content.length));
     return Arrays.concatenate(
         new byte[] {(byte) (OFFSET_LONG_LIST + length.length)}, length, content);
-  }
-
-  private static KmsException tooLarge() {
-    return new KmsException(
-        KmsException.Kind.TOO_LARGE,
-        "'" + PATH + "' is over " + MAX_BYTES + " bytes, which Ethereum nodes do not accept");
   }
 }

@@ -2,7 +2,8 @@ package io.novakms.signing;
 
 import io.novakms.model.KmsException;
 import java.util.Collection;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -31,16 +32,9 @@ public final class StrictFields {
 
   /** Returns a shallow copy of an object without its null members, and any other value as is. */
   static JsonNode withoutNulls(JsonNode json) {
-    if (!(json instanceof ObjectNode object)) {
-      return json;
-    }
-    ObjectNode copy = object.objectNode();
-    for (Map.Entry<String, JsonNode> member : object.properties()) {
-      if (!member.getValue().isNull()) {
-        copy.set(member.getKey(), member.getValue());
-      }
-    }
-    return copy;
+    return json instanceof ObjectNode object
+        ? object.objectNode().setAll(object).removeNulls()
+        : json;
   }
 
   /** Checks that there are no fields but {@code known}. */
@@ -64,6 +58,13 @@ public final class StrictFields {
       throw refused(path(name), "is missing");
     }
     return value;
+  }
+
+  /**
+   * Returns what {@code reader} makes of the path and the value of {@code name}, if it is there.
+   */
+  public <T> Optional<T> optional(String name, BiFunction<String, JsonNode, T> reader) {
+    return has(name) ? Optional.of(reader.apply(path(name), get(name))) : Optional.empty();
   }
 
   /** The text {@code name}, which has to be there. */

@@ -7,7 +7,6 @@ import io.novakms.model.KmsException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -26,15 +25,13 @@ final class StructTypes {
   static final String DOMAIN = "EIP712Domain";
 
   /** What a domain may say, in the order that EIP-712 gives it. */
-  private static final Map<String, String> OF_DOMAIN = new LinkedHashMap<>();
-
-  static {
-    OF_DOMAIN.put("name", "string");
-    OF_DOMAIN.put("version", "string");
-    OF_DOMAIN.put("chainId", "uint256");
-    OF_DOMAIN.put("verifyingContract", "address");
-    OF_DOMAIN.put("salt", "bytes32");
-  }
+  private static final List<Member> OF_DOMAIN =
+      List.of(
+          new Member("name", "string"),
+          new Member("version", "string"),
+          new Member("chainId", "uint256"),
+          new Member("verifyingContract", "address"),
+          new Member("salt", "bytes32"));
 
   // Each type's hash is over all types that it refers to: together these bound the work.
   private static final int MAX_TYPES = 100;
@@ -130,10 +127,7 @@ final class StructTypes {
   }
 
   private static List<Member> membersOf(JsonNode domain) {
-    return OF_DOMAIN.entrySet().stream()
-        .filter(known -> domain.has(known.getKey()))
-        .map(known -> new Member(known.getKey(), known.getValue()))
-        .toList();
+    return OF_DOMAIN.stream().filter(member -> domain.has(member.name())).toList();
   }
 
   private void requireType(String path, Member member) {
@@ -147,7 +141,7 @@ final class StructTypes {
           path + "." + member.name(),
           "has a type that is neither defined nor one of EIP-712, such as uint256");
     }
-    if (path.endsWith("." + DOMAIN) && !type.equals(OF_DOMAIN.get(member.name()))) {
+    if (path.endsWith("." + DOMAIN) && !OF_DOMAIN.contains(member)) {
       throw refused(path + "." + member.name(), "is not a member of an EIP-712 domain");
     }
   }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import org.bouncycastle.util.BigIntegers;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -136,44 +137,34 @@ public final class TypedData implements Signable {
   }
 
   private static TypedValue atomic(String path, String type, JsonNode value) {
-    switch (type) {
-      case "string":
-        return TypedValue.ofContent(Values.text(path, value));
-      case "bytes":
-        return TypedValue.ofContent(Values.bytes(path, Values.prefixed(path, value)));
-      case "address":
-        return TypedValue.ofWord(number(new BigInteger(1, Values.address(path, value).bytes())));
-      case "bool":
-        if (!value.isBoolean()) {
-          throw refused(path, "has to be true or false");
-        }
-        return TypedValue.ofWord(
-            number(value.booleanValue(false) ? BigInteger.ONE : BigInteger.ZERO));
-      default:
-        return TypedValue.ofWord(sized(path, type, value));
+    if (type.equals("bool") && !value.isBoolean()) {
+      throw refused(path, "has to be true or false");
     }
+    return switch (type) {
+      case "string" -> TypedValue.ofContent(Values.text(path, value));
+      case "bytes" -> TypedValue.ofContent(Values.bytes(path, Values.prefixed(path, value)));
+      case "address" -> word(new BigInteger(1, Values.address(path, value).bytes()));
+      case "bool" -> word(value.booleanValue(false) ? BigInteger.ONE : BigInteger.ZERO);
+      default -> sized(path, type, value);
+    };
   }
 
   /** {@code bytesN}, {@code uintN} and {@code intN}. */
-  private static byte[] sized(String path, String type, JsonNode value) {
+  private static TypedValue sized(String path, String type, JsonNode value) {
     int size = Integer.parseInt(type.replaceAll("[a-z]", ""));
     if (type.startsWith("bytes")) {
       // Hex without 0x is too long to be meant as text here, and release 1.0.0 signed it correctly.
-      return Arrays.copyOf(Values.bytes(path, value, size), WORD_BYTES);
+      return TypedValue.ofWord(Arrays.copyOf(Values.bytes(path, value, size), WORD_BYTES));
     }
     boolean isSigned = type.startsWith("int");
     BigInteger end = BigInteger.TWO.pow(isSigned ? size - 1 : size);
     BigInteger least = isSigned ? end.negate() : BigInteger.ZERO;
-    return number(Values.number(path, value, least, end.subtract(BigInteger.ONE)));
+    return word(Values.number(path, value, least, end.subtract(BigInteger.ONE)));
   }
 
   /** A word in two's complement. */
-  private static byte[] number(BigInteger number) {
-    byte[] bytes = number.and(Values.MAX_UINT256).toByteArray();
-    byte[] word = new byte[WORD_BYTES];
-    // A leading zero may stand before a number of 256 bits.
-    int taken = Math.min(bytes.length, WORD_BYTES);
-    System.arraycopy(bytes, bytes.length - taken, word, WORD_BYTES - taken, taken);
-    return word;
+  private static TypedValue word(BigInteger number) {
+    BigInteger unsigned = number.and(Values.MAX_UINT256);
+    return TypedValue.ofWord(BigIntegers.asUnsignedByteArray(WORD_BYTES, unsigned));
   }
 }

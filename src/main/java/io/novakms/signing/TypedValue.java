@@ -5,18 +5,9 @@ import java.math.BigInteger;
 import java.util.List;
 
 /** A value of typed data, with the 32 bytes that EIP-712 encodes it as. Immutable. */
-final class TypedValue implements SignedValue {
+@SuppressWarnings("ArrayRecordComponent")
+record TypedValue(byte[] encoded, byte[] content, List<TypedValue> parts) implements SignedValue {
   private static final byte[] NONE = {};
-
-  private final byte[] encoded;
-  private final byte[] content;
-  private final List<TypedValue> parts;
-
-  private TypedValue(byte[] encoded, byte[] content, List<TypedValue> parts) {
-    this.encoded = encoded;
-    this.content = content;
-    this.parts = parts;
-  }
 
   static TypedValue ofWord(byte[] word) {
     return new TypedValue(word, NONE, List.of());
@@ -39,10 +30,6 @@ final class TypedValue implements SignedValue {
     return new TypedValue(Keccak.hash(words), NONE, List.copyOf(members));
   }
 
-  byte[] encoded() {
-    return encoded.clone();
-  }
-
   @Override
   public BigInteger word() {
     return new BigInteger(1, encoded);
@@ -51,10 +38,5 @@ final class TypedValue implements SignedValue {
   @Override
   public byte[] content() {
     return content.clone();
-  }
-
-  @Override
-  public List<TypedValue> parts() {
-    return parts;
   }
 }

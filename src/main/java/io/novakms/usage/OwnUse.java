@@ -74,10 +74,7 @@ public final class OwnUse implements SyncHandler {
   }
 
   private static AppId app(JsonNode id) {
-    try {
-      return AppId.parse(id.asString(""));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'app_id' must be a decimal number", e);
-    }
+    return KmsException.parse(
+        () -> AppId.parse(id.asString("")), "'app_id' must be a decimal number");
   }
 }

@@ -47,12 +47,15 @@ import io.novakms.testing.TestNode;
 import io.novakms.wiring.WarmUpGraph;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
+import jakarta.inject.Provider;
 import jakarta.servlet.Servlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.glassfish.jersey.inject.hk2.AbstractBinder;
 import org.glassfish.jersey.server.ResourceConfig;
@@ -156,8 +159,17 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   private Object filter(Class<?> type) {
     if (type == RequestContextFilter.class) {
-      return new RequestContextFilter(
-          this::routes, () -> node.metrics, () -> node.clients, () -> own);
+      return injected(
+          new RequestContextFilter(),
+          Map.of(
+              "routes",
+              this::routes,
+              "metrics",
+              () -> node.metrics,
+              "clients",
+              () -> node.clients,
+              "own",
+              () -> own));
     }
     return type == ExchangeFilter.class
         ? new ExchangeFilter(
@@ -170,6 +182,22 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
             () -> locks,
             () -> node.world)
         : ReflectionSupport.newInstance(type);
+  }
+
+  /**
+   * Sets the fields that a container injects. They are not cached, because tests change the node.
+   */
+  private static Object injected(Object filter, Map<String, Provider<?>> fields) {
+    try {
+      for (Map.Entry<String, Provider<?>> field : fields.entrySet()) {
+        Field target = filter.getClass().getDeclaredField(field.getKey());
+        target.setAccessible(true);
+        target.set(filter, field.getValue());
+      }
+      return filter;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private ResourceConfig application() {

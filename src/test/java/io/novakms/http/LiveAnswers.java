@@ -32,7 +32,7 @@ public final class LiveAnswers implements Witness {
   /** Against the document of this build, whose schemas are compiled once. */
   static final LiveAnswers OF_THIS_BUILD =
       new LiveAnswers(
-          StrictJson.object(new String(OpenApiResource.bytes(), StandardCharsets.UTF_8)));
+          StrictJson.object(new String(OverviewResource.openApi(), StandardCharsets.UTF_8)));
 
   private final JsonNode document;
   private final ApiSchemas strict;

@@ -2,9 +2,10 @@ package io.novakms.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.Wallet;
+import io.novakms.sync.lookup.UndecidedException;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -100,7 +101,7 @@ class AppLocksTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "{}", "{\"revision\":1,\"locks\":[{\"later_kind\":1,\"by\":\"W\"}]}"})
   void unknownFormIsNotTakenForNoLock(String stored) {
-    assertThatIllegalArgumentException()
+    assertThatExceptionOfType(UndecidedException.class)
         .isThrownBy(() -> AppLocks.decode(stored.replace("W", WALLET).getBytes(UTF_8)));
   }
 

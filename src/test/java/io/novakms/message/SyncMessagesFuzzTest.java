@@ -36,7 +36,7 @@ class SyncMessagesFuzzTest {
             body -> SnapshotPageRequest.of(body, PEER).toJson(),
             body -> SnapshotPageResponse.of(body, PEER),
             body -> LookupRequest.of(body, PEER).toJson(),
-            SnapshotResponse::of);
+            RecordData::ofSnapshot);
     for (Consumer<JsonNode> reader : readers) {
       try {
         reader.accept(json);

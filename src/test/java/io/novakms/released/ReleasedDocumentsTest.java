@@ -40,7 +40,6 @@ import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotPageResponse;
-import io.novakms.message.SnapshotResponse;
 import io.novakms.message.StoredRecord;
 import io.novakms.message.SyncJson;
 import io.novakms.message.TransferJson;
@@ -141,7 +140,7 @@ class ReleasedDocumentsTest {
       case "read" -> ReadResponse.of(json, ReadRequest.of(request, PEER), PEER);
       case "lookup" -> LookupResponse.of(json, LookupRequest.of(request, PEER), PEER);
       case "repair" -> RepairResponse.of(json, RepairRequest.of(request, PEER), PEER);
-      case "snapshot_request" -> SnapshotResponse.of(json);
+      case "snapshot_request" -> RecordData.ofSnapshot(json);
       case "snapshot_page" -> SnapshotPageResponse.of(json, PEER);
       case "claim_batch" -> ClaimBatch.readResponse(json, PEER, ClaimBatch.MAX_ENTRIES);
       case "claim_page" -> ClaimPageResponse.of(json, PEER);

@@ -72,18 +72,16 @@ public class AppAdmins {
 
   private void requireListed(VerifiedSecret secret, AppId app, Wallet owner, Wallet wallet) {
     Optional<DataRecord> list = reads.read(secret, app, AdminList.KEY);
-    if (list.isEmpty() && !owner.equals(wallet)) {
-      throw new NotAdminException(wallet, app, "its only admin is its owner, " + owner);
-    }
     if (list.isEmpty()) {
+      if (!owner.equals(wallet)) {
+        throw new NotAdminException(wallet, app, "its only admin is its owner, " + owner);
+      }
       return;
     }
-    Set<Wallet> admins =
-        AdminList.parse(open(secret, app, list.get()))
-            .orElseThrow(() -> new NotAdminException(wallet, app, MALFORMED));
-    if (!admins.contains(wallet)) {
-      throw new NotAdminException(
-          wallet, app, "the app names its admins under the key " + AdminList.KEY);
+    Optional<Set<Wallet>> admins = parse(secret, app, list.get());
+    if (!admins.orElse(Set.of()).contains(wallet)) {
+      String elsewhere = "the app names its admins under the key " + AdminList.KEY;
+      throw new NotAdminException(wallet, app, admins.isEmpty() ? MALFORMED : elsewhere);
     }
   }
 
@@ -92,7 +90,7 @@ public class AppAdmins {
     requireActive(app);
     return reads
         .read(secret, app, AdminList.KEY)
-        .map(list -> AdminList.parse(open(secret, app, list)).orElse(Set.of()));
+        .map(list -> parse(secret, app, list).orElse(Set.of()));
   }
 
   /** As {@link #require}, but also admits the app's owner and the cluster's operators. */
@@ -125,7 +123,7 @@ public class AppAdmins {
     return settings.current().auth().operators().contains(wallet);
   }
 
-  private byte[] open(VerifiedSecret secret, AppId app, DataRecord record) {
-    return values.open(secret.keys().dataKey(app), record.ciphertext());
+  private Optional<Set<Wallet>> parse(VerifiedSecret secret, AppId app, DataRecord record) {
+    return AdminList.parse(values.open(secret.keys().dataKey(app), record.ciphertext()));
   }
 }

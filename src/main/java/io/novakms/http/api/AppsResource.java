@@ -8,7 +8,6 @@ import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,6 +24,8 @@ import jakarta.ws.rs.core.Response;
 @ApplicationScoped
 @Path("/apps/{app}")
 public class AppsResource {
+  private static final String INVALID_ID = "the app id in the path must be a positive whole number";
+
   private final PersonGuard guard;
   private final RequestGuard holders;
   private final AppAdmins admins;
@@ -179,19 +180,10 @@ public class AppsResource {
   }
 
   private static AppId app(String id) {
-    try {
-      AppId app = AppId.parse(id);
-      if (!app.equals(AppId.CLUSTER)) {
-        return app;
-      }
-    } catch (IllegalArgumentException e) {
-      throw invalidId(e);
+    AppId app = KmsException.parse(() -> AppId.parse(id), INVALID_ID);
+    if (app.equals(AppId.CLUSTER)) {
+      throw KmsException.badRequest(INVALID_ID);
     }
-    throw invalidId(null);
-  }
-
-  private static KmsException invalidId(Throwable cause) {
-    return new KmsException(
-        Kind.BAD_REQUEST, "the app id in the path must be a positive whole number", cause);
+    return app;
   }
 }

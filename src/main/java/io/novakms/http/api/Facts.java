@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -38,33 +39,22 @@ public final class Facts {
   }
 
   private static JsonNode toJson(Object value) {
-    if (value == null) {
-      return JSON.nullNode();
-    } else if (value instanceof Optional<?> optional) {
-      return toJson(optional.orElse(null));
-    } else if (value instanceof Facts facts) {
-      return facts.json;
-    } else if (value instanceof Finding finding) {
-      return finding.json();
-    } else if (value instanceof ServiceVerdict verdict) {
-      return verdict.json();
-    } else if (value instanceof Collection<?> all) {
-      return JSON.arrayNode().addAll(all.stream().map(Facts::toJson).toList());
-    } else if (value instanceof String || value instanceof Instant) {
-      return JSON.stringNode(value.toString());
-    } else if (value instanceof Wallet wallet) {
-      return JSON.stringNode(wallet.address());
-    } else if (value instanceof Enum<?> constant) {
-      return JSON.stringNode(constant.name().toLowerCase(Locale.ROOT));
-    } else if (value instanceof Boolean truth) {
-      return JSON.booleanNode(truth);
-    } else if (value instanceof Duration span) {
-      return JSON.numberNode(span.toMillis());
-    } else if (value instanceof BigInteger number) {
-      return JSON.numberNode(number);
-    } else if (value instanceof Integer || value instanceof Long) {
-      return JSON.numberNode(((Number) value).longValue());
-    }
-    throw new IllegalArgumentException("no fact is a " + value.getClass().getName());
+    return switch (value) {
+      case null -> JSON.nullNode();
+      case Optional<?> optional -> toJson(optional.orElse(null));
+      case OptionalInt number -> toJson(number.isPresent() ? number.getAsInt() : null);
+      case Facts facts -> facts.json;
+      case Finding finding -> finding.json();
+      case ServiceVerdict verdict -> verdict.json();
+      case Collection<?> all -> JSON.arrayNode().addAll(all.stream().map(Facts::toJson).toList());
+      case String _, Instant _ -> JSON.stringNode(value.toString());
+      case Wallet wallet -> JSON.stringNode(wallet.address());
+      case Enum<?> constant -> JSON.stringNode(constant.name().toLowerCase(Locale.ROOT));
+      case Boolean truth -> JSON.booleanNode(truth);
+      case Duration span -> JSON.numberNode(span.toMillis());
+      case BigInteger number -> JSON.numberNode(number);
+      case Integer _, Long _ -> JSON.numberNode(((Number) value).longValue());
+      default -> throw new IllegalArgumentException("no fact is a " + value.getClass().getName());
+    };
   }
 }

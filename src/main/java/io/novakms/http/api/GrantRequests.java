@@ -58,7 +58,8 @@ public class GrantRequests {
     try {
       return new SecretName(fields.text("name")).text();
     } catch (IllegalArgumentException e) {
-      throw refused("'name' must have the form of a secret's: " + e.getMessage(), e);
+      throw new KmsException(
+          Kind.BAD_REQUEST, "'name' must have the form of a secret's: " + e.getMessage(), e);
     }
   }
 
@@ -66,7 +67,8 @@ public class GrantRequests {
     Fields holder =
         request
             .object("holder")
-            .orElseThrow(() -> refused("'holder' must have 'wallet' and 'tee_pubkey'", null));
+            .orElseThrow(
+                () -> KmsException.badRequest("'holder' must have 'wallet' and 'tee_pubkey'"));
     return new Grant.Holder(
         parsed(holder, "wallet", Wallet::parse),
         parsed(holder, "tee_pubkey", TeePublicKey::parse),
@@ -76,29 +78,23 @@ public class GrantRequests {
   }
 
   private static <T> T parsed(Fields holder, String field, Function<String, T> parser) {
-    try {
-      return parser.apply(holder.text(field));
-    } catch (IllegalArgumentException e) {
-      throw refused("'holder." + field + "' is malformed: take it from identity.json", e);
-    }
+    String malformed = "'holder." + field + "' is malformed: take it from identity.json";
+    return KmsException.parse(() -> parser.apply(holder.text(field)), malformed);
   }
 
   private static Rights rights(Fields fields) {
     try {
       return Rights.parse(fields.texts("allow"));
     } catch (IllegalArgumentException e) {
-      throw refused("in 'allow', " + e.getMessage(), e);
+      throw new KmsException(Kind.BAD_REQUEST, "in 'allow', " + e.getMessage(), e);
     }
   }
 
   private static Duration valid(Fields fields) {
     if (!fields.has(VALID)) {
-      throw refused("'" + VALID + "' is missing: a grant must end, within 366 days", null);
+      throw KmsException.badRequest(
+          "'" + VALID + "' is missing: a grant must end, within 366 days");
     }
     return Duration.ofSeconds(fields.number(VALID, 0, 1, Grant.MAX_VALIDITY.toSeconds()));
-  }
-
-  private static KmsException refused(String why, Throwable cause) {
-    return new KmsException(Kind.BAD_REQUEST, why, cause);
   }
 }

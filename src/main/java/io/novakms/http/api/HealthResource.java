@@ -49,25 +49,24 @@ public class HealthResource {
   public HealthResponse health() {
     gate.serving();
     if (node.leavesWritesToOthers()) {
-      throw new KmsException(
-          Kind.UNAVAILABLE,
-          "this node serves reads but cannot take writes, while other members can: check "
-              + "its journal");
+      throw notReady(
+          "this node serves reads but cannot take writes, while other members can: check its journal");
     }
     if (node.vitals().audit().get().refusesApps()) {
-      throw new KmsException(
-          Kind.UNAVAILABLE, "this node refuses apps, because it cannot write its audit log");
+      throw notReady("this node refuses apps, because it cannot write its audit log");
     }
     Optional<String> certificate = node.certificates().problem();
     if (certificate.isPresent()) {
-      throw new KmsException(
-          Kind.UNAVAILABLE, "clients reject this node's TLS certificate: " + certificate.get());
+      throw notReady("clients reject this node's TLS certificate: " + certificate.get());
     }
     if (server.missingMethod().isPresent()) {
-      throw new KmsException(
-          Kind.UNAVAILABLE,
+      throw notReady(
           "this node does not support its server's version (unsupported_server): see its log");
     }
     return new HealthResponse("UP");
+  }
+
+  private static KmsException notReady(String why) {
+    return new KmsException(Kind.UNAVAILABLE, why);
   }
 }

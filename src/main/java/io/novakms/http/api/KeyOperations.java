@@ -107,7 +107,7 @@ public class KeyOperations {
   ObjectNode derive(
       AppRequest request, DeriveRequest asked, Function<byte[], ObjectNode> response) {
     Target target = Target.path(asked.path());
-    KeyScope scope = KeyScope.ofDerivedKey(request, target, policies);
+    KeyScope scope = KeyScope.of(request, target, Optional.empty(), policies);
     KeyUse use = scope.use(asked);
     guard.check(scope, use);
     images.accept(request);
@@ -138,7 +138,7 @@ public class KeyOperations {
     Target target = Target.key(asked.key());
     request.audit().target(target);
     request.require(Right.Kind.SIGN, asked.key());
-    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
+    KeyScope scope = KeyScope.of(request, target, Optional.of(asked.algorithm()), policies);
     KeyUse use = scope.use(asked.algorithm(), asked.key());
     keyGuard.checkPublicKey(scope, use);
     String publicKey;
@@ -197,7 +197,7 @@ public class KeyOperations {
     request.require(Right.Kind.SIGN, target.name());
     SignRequest asked = SignRequest.of(request.body());
     request.audit().action("sign." + asked.kind().word());
-    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
+    KeyScope scope = KeyScope.of(request, target, Optional.of(asked.algorithm()), policies);
     KeyUse use = scope.use(asked.algorithm(), asked.key());
     guard.check(scope, use);
     images.accept(request);

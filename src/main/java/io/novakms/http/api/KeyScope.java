@@ -26,24 +26,19 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record KeyScope(
     AppId app, Optional<Policy> policy, VerifiedSecret secret, int generation, boolean isDefault) {
+
   /**
-   * Reads the scope of a request for a derived key, and adds the generation to its audit event.
+   * Reads the scope of a request for a key, and adds the generation to its audit event.
    *
-   * @throws KmsException BAD_REQUEST if the policy is malformed or has rules, or if the generation
-   *     does not exist
+   * @param algorithm empty for a derived key. Only secp256k1 keys can have rules
+   * @throws KmsException BAD_REQUEST if the policy is malformed or has rules that can't apply, or
+   *     if the generation does not exist
    */
-  static KeyScope ofDerivedKey(AppRequest request, Target key, RecentPolicies policies) {
-    return of(request, key, policies).withoutRules();
-  }
-
-  /** As {@link #ofDerivedKey}, for a signing key. Only secp256k1 keys can have rules. */
-  static KeyScope ofSigningKey(
-      AppRequest request, Target key, SigningAlgorithm algorithm, RecentPolicies policies) {
-    KeyScope scope = of(request, key, policies);
-    return algorithm == SigningAlgorithm.SECP256K1 ? scope : scope.withoutRules();
-  }
-
-  private static KeyScope of(AppRequest request, Target key, RecentPolicies policies) {
+  static KeyScope of(
+      AppRequest request,
+      Target key,
+      Optional<SigningAlgorithm> algorithm,
+      RecentPolicies policies) {
     JsonNode body = request.body();
     body.propertyNames().forEach(KeyScope::refuseOtherCase);
     VerifiedSecret secret = request.secret();
@@ -61,6 +56,9 @@ record KeyScope(
     }
     boolean isDefault =
         request.fields().flag("default_generation") && !body.hasNonNull("generation");
+    if (algorithm.orElse(null) != SigningAlgorithm.SECP256K1) {
+      policy.ifPresent(KeyScope::requireNoRules);
+    }
     return new KeyScope(request.app(), policy, secret, generation, isDefault);
   }
 
@@ -96,12 +94,11 @@ record KeyScope(
     }
   }
 
-  private KeyScope withoutRules() {
-    if (policy.isPresent() && !policy.get().rules().isEmpty()) {
+  static void requireNoRules(Policy policy) {
+    if (!policy.rules().isEmpty()) {
       throw KmsException.badRequest(
           "'policy.allow' applies only to secp256k1 signing keys: use only 'callers' here");
     }
-    return this;
   }
 
   KeyUse use(DeriveRequest asked) {

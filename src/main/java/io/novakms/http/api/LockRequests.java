@@ -214,11 +214,8 @@ public class LockRequests {
   }
 
   private static Wallet wallet(Fields fields) {
-    try {
-      return Wallet.parse(fields.text("by"));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'by' must be a wallet's address", e);
-    }
+    return KmsException.parse(
+        () -> Wallet.parse(fields.text("by")), "'by' must be a wallet's address");
   }
 
   private Manager manager(AppRequest request) {

@@ -12,9 +12,7 @@ import io.novakms.registry.InstanceStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** {@code GET /nodes} (protocol, section 6). */
 final class NodesResponse {
@@ -22,12 +20,10 @@ final class NodesResponse {
 
   static Facts of(NodeSnapshot now) {
     List<Facts> members = new ArrayList<>();
-    now.members()
-        .self()
-        .map(self -> self.instance())
-        .ifPresent(
-            self ->
-                members.add(member(self, Optional.empty(), PeerKind.OURS, ProtocolNumber.CURRENT)));
+    if (now.members().self().isPresent()) {
+      Instance self = now.members().self().get().instance();
+      members.add(member(self, Optional.empty(), PeerKind.OURS, ProtocolNumber.CURRENT));
+    }
     PeerKinds kinds = now.cluster().kinds();
     for (PeerSnapshot one : now.cluster().peers()) {
       Peer peer = one.peer();
@@ -38,16 +34,12 @@ final class NodesResponse {
   }
 
   private static Facts member(Instance instance, Optional<Probe> probe, PeerKind kind, int number) {
+    Integer stated = number == ProtocolNumber.NONE ? null : number;
+    Facts connection = connection(instance, probe);
     return new Facts()
         .with("operator", instance.wallet())
         .with("instance", instance(instance))
-        .with(
-            "connection",
-            connection(instance, probe)
-                .with("kind", kind.name().toLowerCase(Locale.ROOT))
-                .with(
-                    "protocol_number",
-                    Optional.of(number).filter(stated -> stated != ProtocolNumber.NONE)));
+        .with("connection", connection.with("kind", kind).with("protocol_number", stated));
   }
 
   private static Facts instance(Instance instance) {
@@ -69,13 +61,12 @@ final class NodesResponse {
 
   /** How a member was last reached; this node itself is never probed. */
   private static Facts connection(Instance instance, Optional<Probe> probe) {
-    Optional<Integer> httpCode =
-        probe.map(Probe::httpCode).filter(OptionalInt::isPresent).map(OptionalInt::getAsInt);
+
     return new Facts()
         .with("in_peer_cache", true)
         .with("cached_status", instance.status() == InstanceStatus.ACTIVE ? "ACTIVE" : "NON_ACTIVE")
         .with("status_endpoint_reachable", probe.map(Probe::reachable))
-        .with("status_endpoint_http_code", httpCode)
+        .with("status_endpoint_http_code", probe.map(Probe::httpCode))
         .with("status_probe_ms", probe.map(Probe::took))
         .with("status_checked_at_ms", probe.map(Probe::checkedAt).map(Instant::toEpochMilli));
   }

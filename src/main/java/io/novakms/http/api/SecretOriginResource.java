@@ -4,6 +4,7 @@ import io.novakms.attestation.OriginRecord;
 import io.novakms.handover.OriginRecords;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.util.Optional;
 
 /**
  * {@code GET /.well-known/secret-origin}: the origin record of one generation of the master secret.
@@ -38,23 +40,14 @@ public class SecretOriginResource {
   /** Returns the record of the secret with this hash, also while the gate is closed. */
   @GET
   public Response record(@QueryParam("hash") String hash) {
-    OriginRecord origin =
-        origins
-            .find(parse(hash))
-            .orElseThrow(
-                () ->
-                    new KmsException(
-                        KmsException.Kind.NOT_FOUND,
-                        "this node has no origin record for that hash"));
-    return Response.ok(origin.toJson()).build();
-  }
-
-  private static SecretHash parse(String hash) {
-    try {
-      return new SecretHash(String.valueOf(hash));
-    } catch (IllegalArgumentException e) {
-      throw KmsException.badRequest(
-          "'hash' must be the hash of a master secret: 0x and 64 hex digits");
+    SecretHash wanted =
+        KmsException.parse(
+            () -> new SecretHash(String.valueOf(hash)),
+            "'hash' must be the hash of a master secret: 0x and 64 hex digits");
+    Optional<OriginRecord> origin = origins.find(wanted);
+    if (origin.isEmpty()) {
+      throw new KmsException(Kind.NOT_FOUND, "this node has no origin record for that hash");
     }
+    return Response.ok(origin.get().toJson()).build();
   }
 }

@@ -39,10 +39,7 @@ final class SecretUnderPolicy {
     }
     this.policy = Policy.parse(body.get(POLICY));
     this.fields = new Fields(body);
-    if (!policy.rules().isEmpty()) {
-      throw KmsException.badRequest(
-          "'policy.allow' applies only to secp256k1 signing keys: use only 'callers' here");
-    }
+    KeyScope.requireNoRules(policy);
   }
 
   /** Returns whether a request asks for a policy, even if it does so wrongly. */

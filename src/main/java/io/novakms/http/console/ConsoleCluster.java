@@ -133,7 +133,7 @@ public final class ConsoleCluster {
         .with("checked_at", probe.checkedAt())
         .with("took_ms", probe.took())
         .with("round_trip_ms", probe.roundTrip())
-        .with("http_code", probe.httpCode().isPresent() ? probe.httpCode().getAsInt() : null)
+        .with("http_code", probe.httpCode())
         .with("fault", probe.failure().map(Probe.Failure::fault))
         .with("fault_detail", probe.failure().map(Probe.Failure::why).map(DisplayText::text));
   }

@@ -1,5 +1,6 @@
 package io.novakms.http.guard;
 
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Channels;
 import io.novakms.auth.Proof;
 import io.novakms.crypto.ChannelCipher;
@@ -24,28 +25,20 @@ record ChannelOpening(Channels channels) implements RequestGuard.Handler {
     request.audit().onlyFailures();
     request.allowEveryGrant();
     request.work().add(Work.Unit.REQUEST, REQUESTS);
-    Channels.Opened opened = open(request);
+    Fields fields = request.fields();
+    byte[] publicKey = fields.bytes("kem_public_key", MlKem1024.PUBLIC_BYTES, "its length");
+    byte[] secret = fields.bytes("secret", ChannelCipher.SECRET_BYTES, "its length");
+    Proof proof = request.form.proof;
+    ChannelRoute route = proof.channelRoute().orElseThrow();
+    Channels.Opened opened =
+        KmsException.parse(
+            () -> channels.open(proof, route, request.caller().key(), publicKey, secret),
+            "'kem_public_key' must be an ML-KEM-1024 public key, and 'secret' must have 32 bytes");
     return JsonNodeFactory.instance
         .objectNode()
         .put("kem_ciphertext", Base64.getEncoder().encodeToString(opened.kemCiphertext()))
         .put("ticket", opened.ticket())
         .put("channels", channels.id())
         .put("expires_in_seconds", Channels.LIFETIME.toSeconds());
-  }
-
-  private Channels.Opened open(AppRequest request) {
-    Fields fields = request.fields();
-    byte[] publicKey = fields.bytes("kem_public_key", MlKem1024.PUBLIC_BYTES, "its length");
-    byte[] secret = fields.bytes("secret", ChannelCipher.SECRET_BYTES, "its length");
-    Proof proof = request.form.proof;
-    try {
-      return channels.open(
-          proof, proof.channelRoute().orElseThrow(), request.caller().key(), publicKey, secret);
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST,
-          "'kem_public_key' must be an ML-KEM-1024 public key, and 'secret' must have 32 bytes",
-          e);
-    }
   }
 }

@@ -8,31 +8,27 @@ public final class ConflictException extends KmsException {
   private static final long serialVersionUID = 1L;
 
   private final String version;
-  private final Long updatedAtMs;
+  private final long updatedAtMs;
 
   /** There is no value; {@code why} says what was wrong. */
   public ConflictException(String why) {
-    super(Kind.CONFLICT, why);
-    this.version = null;
-    this.updatedAtMs = null;
+    this(why, null, 0);
   }
 
   /** There is a value of {@code version}, written at {@code updatedAtMs}. */
   public ConflictException(String why, String version, long updatedAtMs) {
-    super(Kind.CONFLICT, why);
+    this(Kind.CONFLICT.code(), why, version, updatedAtMs);
+  }
+
+  private ConflictException(String code, String why, String version, long updatedAtMs) {
+    super(Kind.CONFLICT, code, why);
     this.version = version;
     this.updatedAtMs = updatedAtMs;
   }
 
-  private ConflictException(String code, String why, ConflictException state) {
-    super(Kind.CONFLICT, code, why, null);
-    this.version = state.version;
-    this.updatedAtMs = state.updatedAtMs;
-  }
-
   /** Returns a conflict about the same present value, with a more exact code and message. */
   public ConflictException as(String code, String why) {
-    return new ConflictException(code, why, this);
+    return new ConflictException(code, why, version, updatedAtMs);
   }
 
   /** Adds what is known of the present value to the error's {@code body}. */

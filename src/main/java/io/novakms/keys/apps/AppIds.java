@@ -11,7 +11,6 @@ import io.novakms.registry.Enrollment;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.KeyRecordName;
 import java.lang.System.Logger.Level;
-import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -171,7 +170,8 @@ public final class AppIds {
               write.isDone = failure == null;
               write.isRunning.set(false);
               if (failure == null && hasWritten.get()) {
-                audit.accept(recorded(app, write.enrollment.createdAt()));
+                String detail = "app " + app + ", created at " + write.enrollment.createdAt();
+                audit.accept(AuditEvent.done("app.recorded", Actor.self(), detail));
               }
             },
             Runnable::run);
@@ -188,16 +188,6 @@ public final class AppIds {
         && (recorded.firstVersion().isPresent()
             ? present.firstVersion().isPresent()
             : present.createdAt().compareTo(recorded.createdAt()) >= 0);
-  }
-
-  private static AuditEvent recorded(AppId app, BigInteger createdAt) {
-    return new AuditEvent(
-        "app.recorded",
-        Actor.self(),
-        Optional.empty(),
-        AuditEvent.Outcome.OK,
-        Optional.of("app " + app + ", created at " + createdAt),
-        Optional.empty());
   }
 
   private static KeyRecordName name(AppId app) {

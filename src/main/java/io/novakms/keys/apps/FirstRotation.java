@@ -103,7 +103,8 @@ public final class FirstRotation {
           return present.or(() -> Optional.of(last.toString().getBytes(StandardCharsets.UTF_8)));
         });
     if (hasWritten.get()) {
-      audit.accept(noted(last));
+      String detail = "apps after " + last + " must name a generation";
+      audit.accept(AuditEvent.done("rotation.last_app", Actor.self(), detail));
     }
   }
 
@@ -121,15 +122,5 @@ public final class FirstRotation {
 
   private Optional<BigInteger> foundUnder(VerifiedSecret secret) {
     return found.filter(known -> known.secret().equals(secret.hash())).map(Found::lastApp);
-  }
-
-  private static AuditEvent noted(BigInteger last) {
-    return new AuditEvent(
-        "rotation.last_app",
-        Actor.self(),
-        Optional.empty(),
-        AuditEvent.Outcome.OK,
-        Optional.of("apps after " + last + " must name a generation"),
-        Optional.empty());
   }
 }

@@ -1,16 +1,26 @@
 package io.novakms.keys.apps;
 
+import io.novakms.crypto.JsonMappers;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Removal;
 import io.novakms.registry.rpc.ChainBlock;
+import io.novakms.sync.lookup.UndecidedException;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The removals in one app, with one entry for each subject. */
 record RemovalList(List<SeenRemoval> entries) {
   static final RemovalList EMPTY = new RemovalList(List.of());
+
+  private static final String REMOVALS = "removals";
 
   /** The time comes first, because a restored chain has later blocks of a lower height. */
   static final Comparator<Removal> BY_BLOCK =
@@ -24,12 +34,21 @@ record RemovalList(List<SeenRemoval> entries) {
           .thenComparing(removal -> removal.block().timestamp(), Comparator.reverseOrder())
           .thenComparing(Removal::subject);
 
+  /** Throws {@link UndecidedException} for a malformed record, which must not count as empty. */
   static RemovalList decode(byte[] value) {
-    return new RemovalList(SeenRemoval.decode(value));
+    try {
+      JsonNode list = JsonMappers.DEFAULT.readTree(value).required(REMOVALS);
+      return new RemovalList(list.valueStream().map(SeenRemoval::read).toList());
+    } catch (JacksonException | IllegalArgumentException | DateTimeException e) {
+      throw new UndecidedException("this node cannot read the app's removals: try another node");
+    }
   }
 
   byte[] encode() {
-    return SeenRemoval.encode(entries);
+    ObjectNode json = JsonMappers.DEFAULT.createObjectNode();
+    ArrayNode list = json.putArray(REMOVALS);
+    entries.forEach(entry -> entry.write(list.addObject()));
+    return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   Optional<SeenRemoval> find(String subject) {

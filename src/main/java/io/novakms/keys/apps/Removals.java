@@ -203,7 +203,8 @@ public final class Removals implements RemovalLog {
     if (next.equals(own.get())) {
       drop(app, notes::containsValue);
     } else if ((movesBlocks || !next.hasSameSubjects(own.get())) && writing.add(app)) {
-      int room = isCrowded(secret) ? MAX_IF_CROWDED : MAX_PER_APP;
+      boolean isCrowded = records.totalBytes(secret, KIND) >= CROWDED_BYTES;
+      int room = isCrowded ? MAX_IF_CROWDED : MAX_PER_APP;
       KeyRecords.Change change =
           value -> {
             RemovalList list = decoded(value);
@@ -221,13 +222,6 @@ public final class Removals implements RemovalLog {
               },
               Runnable::run);
     }
-  }
-
-  private boolean isCrowded(VerifiedSecret secret) {
-    return records.names(secret, KIND).stream()
-            .mapToLong(name -> records.storedBytes(secret, name))
-            .sum()
-        >= CROWDED_BYTES;
   }
 
   /** The notes are fetched first, because a write that ends meanwhile moves them to the record. */

@@ -1,20 +1,13 @@
 package io.novakms.keys.apps;
 
-import io.novakms.crypto.JsonMappers;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Removal;
 import io.novakms.registry.rpc.ChainBlock;
-import io.novakms.sync.lookup.UndecidedException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -25,27 +18,9 @@ import tools.jackson.databind.node.ObjectNode;
  *     member had several providers or no other member
  */
 record SeenRemoval(Removal removal, Optional<Wallet> soleWitness) {
-  private static final String REMOVALS = "removals";
   private static final String WITNESS = "sole_witness";
 
-  static byte[] encode(List<SeenRemoval> entries) {
-    ObjectNode json = JsonMappers.DEFAULT.createObjectNode();
-    ArrayNode list = json.putArray(REMOVALS);
-    entries.forEach(entry -> entry.write(list.addObject()));
-    return json.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
-  /** Throws {@link UndecidedException} for a malformed record, which must not count as empty. */
-  static List<SeenRemoval> decode(byte[] value) {
-    try {
-      JsonNode list = JsonMappers.DEFAULT.readTree(value).required(REMOVALS);
-      return list.valueStream().map(SeenRemoval::read).toList();
-    } catch (JacksonException | IllegalArgumentException | DateTimeException e) {
-      throw new UndecidedException("this node cannot read the app's removals: try another node");
-    }
-  }
-
-  private void write(ObjectNode json) {
+  void write(ObjectNode json) {
     json.put("app", removal.app().toString())
         .put("subject", removal.subject())
         .put("since", removal.since().toString())
@@ -56,7 +31,7 @@ record SeenRemoval(Removal removal, Optional<Wallet> soleWitness) {
     soleWitness.ifPresent(member -> json.put(WITNESS, member.address()));
   }
 
-  private static SeenRemoval read(JsonNode json) {
+  static SeenRemoval read(JsonNode json) {
     ChainBlock block =
         new ChainBlock(
             Long.parseLong(text(json, "block")),

@@ -249,14 +249,7 @@ public final class Candidates {
   void record(String event, int generation, SecretHash hash, Wallet by, String more) {
     String detail = "generation " + generation + ", hash " + hash + more;
     LOG.log(Level.INFO, "rotation {0}: {1}", event, detail);
-    audit.write(
-        new AuditEvent(
-            "rotation." + event,
-            Actor.peer(by),
-            Optional.empty(),
-            AuditEvent.Outcome.OK,
-            Optional.of(detail),
-            Optional.empty()));
+    audit.write(AuditEvent.done("rotation." + event, Actor.peer(by), detail));
   }
 
   private Optional<RotationRefusal> inTurn(

@@ -1,7 +1,7 @@
 package io.novakms.sync.legacy;
 
 import io.novakms.message.RecordData;
-import io.novakms.message.SnapshotResponse;
+import io.novakms.message.SnapshotRequest;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -51,7 +51,7 @@ record SnapshotHandler(
   @Override
   public ObjectNode answer(SyncRequest request) {
     SnapshotPageHandler.requireComplete(isComplete, request.secret());
-    return new SnapshotResponse(RecordData.of(everything(request.resources()))).toJson();
+    return SnapshotRequest.response(RecordData.of(everything(request.resources())));
   }
 
   /**

@@ -6,7 +6,6 @@ import io.novakms.message.RecordData;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotPageResponse;
 import io.novakms.message.SnapshotRequest;
-import io.novakms.message.SnapshotResponse;
 import io.novakms.message.TransferJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -145,7 +144,7 @@ public final class SnapshotDownload {
       data = page.data();
       next = page.nextCursor();
     } else {
-      data = SnapshotResponse.of(answer).data();
+      data = RecordData.ofSnapshot(answer);
     }
     MergeStats merged = merge(secret, data);
     total.add(merged);

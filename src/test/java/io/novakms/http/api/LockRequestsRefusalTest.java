@@ -10,7 +10,6 @@ import io.novakms.auth.CallerKind;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.keys.KeyLocks;
-import io.novakms.registry.AppCaller;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.NodeEntry;
 import io.novakms.testing.PersonBeans;

@@ -381,9 +381,9 @@ class RemovalsTest {
             new SeenRemoval(
                 removal(INSTANCE.address(), INSTANCE, 9), Optional.of(Structs.wallet(1))));
 
-    assertThat(SeenRemoval.decode(frozen)).isEqualTo(entries);
-    assertThat(SeenRemoval.encode(entries)).isEqualTo(frozen);
-    assertThatThrownBy(() -> SeenRemoval.decode("{\"removals\":[{}]}".getBytes(UTF_8)))
+    assertThat(RemovalList.decode(frozen).entries()).isEqualTo(entries);
+    assertThat(new RemovalList(entries).encode()).isEqualTo(frozen);
+    assertThatThrownBy(() -> RemovalList.decode("{\"removals\":[{}]}".getBytes(UTF_8)))
         .isInstanceOf(UndecidedException.class);
   }
 
