@@ -55,7 +55,7 @@ record CallerChannel(
         .put("route", path)
         .put("at_ms", now.toEpochMilli())
         .put("signer", keys.wallet().address());
-    byte[] body = keys.seal(node.publicKey(), plain.toString()).toJson().toString().getBytes(UTF_8);
+    byte[] body = keys.seal(node.publicKey(), plain);
     ChannelRoute route = ChannelRoute.of(POST, path, body, Optional.empty());
     ResponseOpener opener = new ResponseOpener.OfEnvelope(node.publicKey());
     JsonNode response = send.apply(signed(node, keys, route, nonce, now, body, opener));
@@ -70,13 +70,10 @@ record CallerChannel(
         throw new IllegalArgumentException("the ticket or its lifetime is not valid");
       }
       byte[] ciphertext = Base64.getDecoder().decode(response.path("kem_ciphertext").asString(""));
-      return new CallerChannel(
-          node,
-          keys,
-          keys.channelCipher().complete(exchange, kem, ciphertext, secret),
-          ticket,
-          response.path("channels").asString(""),
-          Duration.ofSeconds(Math.min(seconds, Channels.LIFETIME.toSeconds())));
+      ChannelKey key = keys.channelCipher().complete(exchange, kem, ciphertext, secret);
+      Duration lifetime = Duration.ofSeconds(Math.min(seconds, Channels.LIFETIME.toSeconds()));
+      String id = response.path("channels").asString("");
+      return new CallerChannel(node, keys, key, ticket, id, lifetime);
     } catch (IllegalArgumentException e) {
       throw CallException.untrusted(200, "the response does not open a channel", e);
     }

@@ -15,6 +15,7 @@ import io.novakms.tee.TeeKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A caller's wallet and envelope key, and any grant that it holds. Safe for use by many threads.
@@ -85,10 +86,14 @@ public final class CallerKeys {
     return signatures.recover(message, signature);
   }
 
-  Envelope seal(TeePublicKey receiver, String text) {
+  /** Returns the body of a request that carries {@code plain} in an envelope. */
+  byte[] seal(TeePublicKey receiver, ObjectNode plain) {
     byte[] nonce = random(NONCE_BYTES);
-    byte[] sealed = cipher.encrypt(receiver, nonce, text.getBytes(StandardCharsets.UTF_8));
-    return new Envelope(publicKey(), new EncryptedPayload(nonce, sealed), Envelope.FIELD);
+    byte[] sealed =
+        cipher.encrypt(receiver, nonce, plain.toString().getBytes(StandardCharsets.UTF_8));
+    Envelope envelope =
+        new Envelope(publicKey(), new EncryptedPayload(nonce, sealed), Envelope.FIELD);
+    return envelope.toJson().toString().getBytes(StandardCharsets.UTF_8);
   }
 
   byte[] open(TeePublicKey sender, EncryptedPayload sealed) throws DecryptionException {

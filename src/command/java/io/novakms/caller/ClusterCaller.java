@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -102,6 +102,31 @@ public final class ClusterCaller {
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body) {
     return inTurn(node -> attested(body, sent -> node.call(method, route, sent, NODE_TIMEOUT)));
+  }
+
+  /** Calls {@code route} with GET. */
+  public JsonNode get(String route) {
+    return call("GET", route, Optional.empty());
+  }
+
+  /**
+   * Returns the response of {@code request}, or nothing if a node has proved that there is no
+   * value. Any server can send a 404, so only a sealed one counts.
+   */
+  public static Optional<JsonNode> unlessAbsent(Supplier<JsonNode> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (CallException e) {
+      if (e.status() == 404 && !e.sealed().isMissingNode()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Calls {@code route} with POST, for a request that is safe to repeat. */
+  public JsonNode post(String route, ObjectNode body) {
+    return call("POST", route, Optional.of(body));
   }
 
   /**
@@ -226,11 +251,10 @@ public final class ClusterCaller {
     CallException first = failures.values().iterator().next();
     CallException telling =
         failures.values().stream().filter(one -> one.status() != 0).findFirst().orElse(first);
+    StringJoiner message = new StringJoiner("; ");
+    failures.forEach((node, failure) -> message.add(node + ": " + failure.getMessage()));
     return telling
-        .withMessage(
-            failures.entrySet().stream()
-                .map(failure -> failure.getKey() + ": " + failure.getValue().getMessage())
-                .collect(Collectors.joining("; ")))
+        .withMessage(message.toString())
         .provingNotAdmin(failures.values().stream().anyMatch(CallException::provesNotAdmin));
   }
 }

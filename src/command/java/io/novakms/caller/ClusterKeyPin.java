@@ -6,11 +6,9 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
 import io.novakms.proof.NodeKeyStatement;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
 /** Recognizes the nodes that a pinned cluster key has certified. Safe for use by many threads. */
@@ -38,14 +36,14 @@ public final class ClusterKeyPin {
     if (certified.contains(node)) {
       return;
     }
-    URI url = URI.create(node.url() + "/.well-known/cluster-key");
-    PeerHttp.Answer response = transport.send(PeerHttp.Request.get(url), TIMEOUT);
+    PeerHttp.Answer response = transport.get(node.url(), "/.well-known/cluster-key", TIMEOUT);
     JsonNode body = ResponseCheck.json(response.body());
     if (response.status() == 429 || response.status() >= 500) {
       throw CallException.refused(response.status(), body, false);
     }
     String text = new NodeKeyStatement(node.wallet(), node.publicKey()).text();
-    if (StreamSupport.stream(body.path("certificates").spliterator(), false)
+    if (body.path("certificates")
+        .valueStream()
         .limit(MAX_CERTIFICATES)
         .noneMatch(signature -> isByPinnedKey(text, signature.asString("")))) {
       throw CallException.notCertified(clusterKey);

@@ -3,7 +3,6 @@ package io.novakms.caller;
 import io.novakms.config.KmsConfig;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.Machine;
 import io.novakms.wiring.World;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     this.world = Machine.world(authorities);
     KmsConfig.Peers settings =
         new KmsConfig.Peers(MAX_REQUEST_TIME, true, authorities, CONNECT_TIMEOUT, MAX_REQUEST_TIME);
-    this.http = world.peers().open(settings, new UrlPolicy(false, true));
+    this.http = world.peers().open(settings, Machine.ANY_URL);
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.novakms.peer.PeerHttp;
 import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ChannelUse;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -110,8 +110,7 @@ public final class NodeCaller {
   /** Returns whether the node's page says that it is for development; false if it has no page. */
   boolean isDevelopment() {
     try {
-      PeerHttp.Request state = PeerHttp.Request.get(URI.create(node.url() + "/console/state"));
-      byte[] body = transport.send(state, PROBE_TIMEOUT).body();
+      byte[] body = transport.get(node.url(), "/console/state", PROBE_TIMEOUT).body();
       return ResponseCheck.json(body).at("/vitals/development").asBoolean(false);
     } catch (CallException e) {
       return false;
@@ -140,12 +139,7 @@ public final class NodeCaller {
         }
       }
     }
-    String fresh;
-    try {
-      fresh = nonce(timeLeft(deadline));
-    } catch (CallException e) {
-      throw e.beforeSending();
-    }
+    String fresh = beforeSending(() -> nonce(timeLeft(deadline)));
     return send(method, route, body, fresh, deadline);
   }
 
@@ -164,12 +158,9 @@ public final class NodeCaller {
   public JsonNode change(Change change, Duration limit) {
     // A grant may allow a change and no read, but every grant allows this probe.
     Change.Read read = keys.grant().isPresent() ? Change.Read.version() : change.probe();
-    String nonce;
-    try {
-      nonce = recentNonce().or(() -> probe(read)).orElseGet(() -> nonce(PROBE_TIMEOUT));
-    } catch (CallException e) {
-      throw e.beforeSending();
-    }
+    String nonce =
+        beforeSending(
+            () -> recentNonce().or(() -> probe(read)).orElseGet(() -> nonce(PROBE_TIMEOUT)));
     long deadline = ticker.nanos() + limit.toNanos();
     return send(change.method(), change.route(), Optional.of(change.body()), nonce, deadline);
   }
@@ -194,8 +185,7 @@ public final class NodeCaller {
 
   /** Fetches a nonce. {@link #call} does this by itself. */
   public String nonce(Duration limit) {
-    PeerHttp.Answer response =
-        transport.send(PeerHttp.Request.get(URI.create(node.url() + "/nonce")), limit);
+    PeerHttp.Answer response = transport.get(node.url(), "/nonce", limit);
     JsonNode body = ResponseCheck.json(response.body());
     if (response.status() != PeerHttp.Head.OK) {
       throw ResponseCheck.nonceFailure(response.status(), body).in(response);
@@ -276,8 +266,13 @@ public final class NodeCaller {
 
   /** Returns the nonce of the response that has just arrived, or else a fresh one. */
   private String nextNonce(long deadline) {
+    return beforeSending(() -> recentNonce().orElseGet(() -> nonce(timeLeft(deadline))));
+  }
+
+  /** Returns the nonce that {@code step} obtains. If that fails, the request has not been sent. */
+  private static String beforeSending(Supplier<String> step) {
     try {
-      return recentNonce().orElseGet(() -> nonce(timeLeft(deadline)));
+      return step.get();
     } catch (CallException e) {
       throw e.beforeSending();
     }
@@ -290,12 +285,8 @@ public final class NodeCaller {
     Instant now = clock.instant();
     String timestamp = Long.toString(now.getEpochSecond());
     String message = ProofOfPossession.message(kind, nonce, node.wallet(), timestamp);
-    ObjectNode bound =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("method", method)
-            .put("route", route)
-            .put("at_ms", now.toEpochMilli());
+    ObjectNode bound = JsonNodeFactory.instance.objectNode().put("method", method);
+    bound.put("route", route).put("at_ms", now.toEpochMilli());
 
     String signature;
     Optional<byte[]> sealed;
@@ -309,14 +300,8 @@ public final class NodeCaller {
       bound.put("request", Binding.of(method, route, signature).request());
       sealed = body.map(plain -> seal(plain, bound));
     }
-    return new SignedRequest(
-        method,
-        route,
-        nonce,
-        timestamp,
-        signature,
-        sealed,
-        new ResponseOpener.OfEnvelope(node.publicKey()));
+    ResponseOpener opener = new ResponseOpener.OfEnvelope(node.publicKey());
+    return new SignedRequest(method, route, nonce, timestamp, signature, sealed, opener);
   }
 
   private JsonNode exchange(SignedRequest request, long deadline) {
@@ -331,14 +316,9 @@ public final class NodeCaller {
     headers.put(kind.nonceHeader(), request.nonce());
     headers.put(kind.timestampHeader(), request.timestamp());
 
-    PeerHttp.Answer response =
-        transport.send(
-            new PeerHttp.Request(
-                request.method(),
-                URI.create(node.url() + request.route()),
-                headers,
-                request.body()),
-            timeLeft(deadline));
+    URI url = URI.create(node.url() + request.route());
+    PeerHttp.Request http = new PeerHttp.Request(request.method(), url, headers, request.body());
+    PeerHttp.Answer response = transport.send(http, timeLeft(deadline));
     Binding binding = Binding.of(request.method(), request.route(), request.signature());
     ResponseCheck check =
         new ResponseCheck(node, keys, binding, request.signature(), request.opener());
@@ -381,10 +361,7 @@ public final class NodeCaller {
   }
 
   private byte[] seal(ObjectNode body, ObjectNode bound) {
-    ObjectNode plain = body.objectNode().setAll(body);
-    plain.set(Binding.FIELD, bound);
-    String envelope = keys.seal(node.publicKey(), plain.toString()).toJson().toString();
-    return envelope.getBytes(StandardCharsets.UTF_8);
+    return keys.seal(node.publicKey(), body.objectNode().setAll(body).set(Binding.FIELD, bound));
   }
 
   private String unique() {

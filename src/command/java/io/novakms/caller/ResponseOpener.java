@@ -23,11 +23,9 @@ sealed interface ResponseOpener {
   record OfEnvelope(TeePublicKey node) implements ResponseOpener {
     @Override
     public byte[] open(CallerKeys keys, int status, JsonNode sealed) {
-      return keys.open(
-          node,
-          new EncryptedPayload(
-              Hex.decode(sealed.path(Envelope.NONCE).asString("")),
-              Hex.decode(sealed.path(Envelope.field(sealed)).asString(""))));
+      byte[] nonce = Hex.decode(sealed.path(Envelope.NONCE).asString(""));
+      byte[] ciphertext = Hex.decode(sealed.path(Envelope.field(sealed)).asString(""));
+      return keys.open(node, new EncryptedPayload(nonce, ciphertext));
     }
   }
 

@@ -35,15 +35,12 @@ public record RuntimeAttestation(URI runtime, CallerKeys keys, Transport transpo
 
   private byte[] document() {
     String failure = "the Capsule API at " + runtime + " returned no attestation: ";
+    URI url = runtime.resolve("/v1/attestation");
+    Map<String, String> headers = Map.of("Content-Type", "application/json");
+    Optional<byte[]> body = Optional.of("{}".getBytes(StandardCharsets.UTF_8));
     PeerHttp.Answer response;
     try {
-      response =
-          transport.send(
-              new PeerHttp.Request(
-                  runtime.resolve("/v1/attestation"),
-                  Map.of("Content-Type", "application/json"),
-                  Optional.of("{}".getBytes(StandardCharsets.UTF_8))),
-              TIMEOUT);
+      response = transport.send(new PeerHttp.Request(url, headers, body), TIMEOUT);
     } catch (CallException e) {
       throw CallException.noResponse(failure + e.getMessage(), e).beforeSending();
     }

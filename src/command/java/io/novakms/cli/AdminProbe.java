@@ -10,10 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Finds out whether a wallet administers apps, by requesting the names of their secrets. */
-record AdminProbe(ClusterOptions cluster, Output output) implements AdminCheck {
+record AdminProbe(ClusterOptions cluster) implements AdminCheck {
   /**
    * An attempt that meets a rate limit pauses for two seconds, so these outlast a minute's limit.
    */
@@ -25,31 +24,31 @@ record AdminProbe(ClusterOptions cluster, Output output) implements AdminCheck {
       return Map.of();
     }
     Map<AppId, Boolean> accepted = new HashMap<>();
-    output.progress("Asking the nodes which apps " + key.wallet() + " administers ...");
+    cluster.progress("Asking the nodes which apps " + key.wallet() + " administers ...");
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       ClusterCaller caller = nodes.asPerson(key);
       for (AppId app : apps) {
         isAdmin(caller, app).ifPresent(verdict -> accepted.put(app, verdict));
       }
     } catch (CallException | CommandException | KmsException e) {
-      output.progress("WARNING: the nodes could not be asked. " + e.getMessage());
+      cluster.progress("WARNING: the nodes could not be asked. " + e.getMessage());
     }
     return accepted;
   }
 
   /** Returns nothing after a refusal that anyone on the way could have written. */
   private Optional<Boolean> isAdmin(ClusterCaller caller, AppId app) {
-    Optional<ObjectNode> request = Optional.of(Output.object().put("limit", 1));
+
     for (int attempt = 1; ; attempt++) {
       try {
-        caller.call("POST", "/apps/" + app + "/secrets/list", request);
+        caller.post("/apps/" + app + "/secrets/list", Output.object().put("limit", 1));
         return Optional.of(true);
       } catch (CallException e) {
         if (e.provesNotAdmin()) {
           return Optional.of(false);
         }
         if (e.status() == 403) {
-          output.progress(
+          cluster.progress(
               "WARNING: no node proved the refusal for app " + app + ". " + e.getMessage());
           return Optional.empty();
         }

@@ -9,8 +9,8 @@ import io.novakms.tool.NodeClient;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -74,17 +74,12 @@ final class AppEnvCommand extends Subcommand {
         new NodeClient(node, cluster.authorities()).get("/.well-known/cluster-key");
     String signer = answer.body().path("signer").asString("");
     if (!answer.isGood() || !signer.matches("0x\\p{XDigit}{40}")) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
+      throw CommandException.unavailable(
           node + " gave no cluster key (HTTP " + answer.status() + "). Name a node that serves");
     }
     String hash = answer.body().path("master_secret_hash").asString("");
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      if (nodes
-          .read()
-          .masterSecretHash()
-          .filter(shown -> shown.toString().equals(hash))
-          .isEmpty()) {
+      if (!nodes.read().masterSecretHash().map(Object::toString).equals(Optional.of(hash))) {
         throw new ToolException(
             node
                 + " has another master secret than the registry shows. Check --node, the provider"
@@ -98,7 +93,7 @@ final class AppEnvCommand extends Subcommand {
     StringBuilder lines = new StringBuilder();
     variables.forEachEntry(
         (name, value) -> lines.append(SettingsFile.line(name, value.asString(""))));
-    output().bytes(lines.toString().getBytes(StandardCharsets.UTF_8));
+    output().verbatim(lines.toString());
   }
 
   private static String absolute(Path file) {

@@ -8,16 +8,14 @@ import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The option that names the keys of an instance or a holder. Subcommands include it as a mixin. */
-public final class AppKeysOption {
+public final class AppKeysOption extends CommandPart {
   private static final String VARIABLE = "NOVA_KMS_CLIENT_GRANT_FILE";
-
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec command;
+  private static final String NO_KEYS =
+      "An app's keys are required. Name their directory with --app-keys DIR, or use the environment"
+          + " that nova-kms dev prints";
 
   @Option(
       names = "--app-keys",
@@ -36,7 +34,7 @@ public final class AppKeysOption {
 
   /** Returns the directory that the option or the environment names. */
   public Optional<Path> directory() {
-    return Optional.ofNullable(typed).or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"));
+    return Optional.ofNullable(typed).or(() -> shell().path("NOVA_KMS_APP_KEYS"));
   }
 
   /**
@@ -45,14 +43,8 @@ public final class AppKeysOption {
    * @throws ToolException if a file is missing or malformed, or the grant is for other keys
    */
   public Loaded load() {
-    AppKeyFiles files =
-        directory()
-            .map(AppKeyFiles::new)
-            .orElseThrow(
-                () ->
-                    new ToolException(
-                        "An app's keys are required. Name their directory with --app-keys DIR, or"
-                            + " use the environment that nova-kms dev prints"));
+    Path named = directory().orElseThrow(() -> new ToolException(NO_KEYS));
+    AppKeyFiles files = new AppKeyFiles(named);
     CryptoProviders crypto = CryptoProviders.quickToLoad();
     CallerKeys keys = new CallerKeys(files.read(crypto), crypto);
     return grantFile(files)
@@ -62,7 +54,7 @@ public final class AppKeysOption {
 
   /** Any doubt is an error, because the grant decides whose keys the command gets. */
   private Optional<Path> grantFile(AppKeyFiles files) {
-    Optional<Path> named = ClusterOptions.pathIn(shell(), VARIABLE);
+    Optional<Path> named = shell().path(VARIABLE);
     if (named.isEmpty() && shell().environment().containsKey(VARIABLE)) {
       throw new ToolException(VARIABLE + " is empty. Name a grant, or unset the variable");
     }
@@ -85,15 +77,10 @@ public final class AppKeysOption {
               .formatted(file, directory().orElseThrow()));
     }
     if (grant.endsSoon(Instant.now())) {
-      new Output(shell(), false)
-          .progress(
-              "Warning: the grant in %s ends at %s. Have the app issue it again."
-                  .formatted(file, grant.terms().expiresAt()));
+      progress(
+          "Warning: the grant in %s ends at %s. Have the app issue it again."
+              .formatted(file, grant.terms().expiresAt()));
     }
     return new Loaded(keys.holding(grant.token()), Optional.of(grant));
-  }
-
-  private Shell shell() {
-    return NovaKmsCommand.of(command).shell();
   }
 }

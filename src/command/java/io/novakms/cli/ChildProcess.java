@@ -6,14 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A program that runs in the foreground on behalf of a command, and is stopped with it. */
-public final class ChildProcess {
-  private final Process process;
-  private final Duration patience;
-
-  private ChildProcess(Process process, Duration patience) {
-    this.process = process;
-    this.patience = patience;
-  }
+public record ChildProcess(Process process, Duration patience) {
 
   /**
    * Starts {@code program} on the standard streams of this process.
@@ -36,10 +29,6 @@ public final class ChildProcess {
   /** Makes this process survive SIGHUP. Programs that it starts from now on inherit that. */
   public static void ignoreHangUps() {
     JarLauncher.ignoreSignal("HUP");
-  }
-
-  ProcessHandle handle() {
-    return process.toHandle();
   }
 
   /** Returns the exit status, which is 128 + N after signal N. An interrupt stops the program. */

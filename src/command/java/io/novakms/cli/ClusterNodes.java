@@ -10,7 +10,6 @@ import io.novakms.caller.Transport;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
@@ -19,6 +18,8 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.tool.ChannelUse;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
+import java.io.PrintStream;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,12 +30,11 @@ import java.util.function.UnaryOperator;
 
 /** The nodes of the cluster that {@link ClusterOptions} locate, and the connections to them. */
 public final class ClusterNodes implements AutoCloseable {
-  private static final UrlPolicy ANY_URL = new UrlPolicy(false, true);
 
   /** No node's grace period is longer. */
   private static final Duration MAX_UNREAD = Duration.ofDays(1);
 
-  private final Shell shell;
+  private final ClusterOptions options;
   private final Optional<CacheDirectory> cache;
   private final String cacheFile;
   private final Web3Chain chain;
@@ -56,8 +56,8 @@ public final class ClusterNodes implements AutoCloseable {
     ClusterSettings settings = options.settings();
     this.clusterKey = clusterKey;
     this.channels = settings.safeguards().channels();
-    this.shell = options.shell();
-    this.cache = CacheDirectory.of(shell);
+    this.options = options;
+    this.cache = CacheDirectory.of(options.shell());
     this.cacheFile = LastKnownNodes.fileFor(settings);
     this.chain =
         Machine.chain(
@@ -72,11 +72,9 @@ public final class ClusterNodes implements AutoCloseable {
   /** Returns how to reach {@code instance}, or nothing if its registered URL or key is invalid. */
   public static Optional<NodeAddress> addressOf(Instance instance) {
     try {
-      return Optional.of(
-          new NodeAddress(
-              ANY_URL.check(instance.url()),
-              instance.wallet(),
-              TeePublicKey.parse(instance.teePublicKey())));
+      URI url = Machine.ANY_URL.check(instance.url());
+      TeePublicKey key = TeePublicKey.parse(instance.teePublicKey());
+      return Optional.of(new NodeAddress(url, instance.wallet(), key));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -85,8 +83,8 @@ public final class ClusterNodes implements AutoCloseable {
   /** Reads the members and the master secret's hash at the newest block. */
   public ChainSnapshot read() {
     ChainSnapshot registry = chain.read();
-    cache.ifPresent(
-        directory -> LastKnownNodes.write(directory, cacheFile, addresses(registry), shell.err()));
+    PrintStream err = options.shell().err();
+    cache.ifPresent(at -> LastKnownNodes.write(at, cacheFile, addresses(registry), err));
     return registry;
   }
 
@@ -101,19 +99,23 @@ public final class ClusterNodes implements AutoCloseable {
             .flatMap(directory -> LastKnownNodes.read(directory.path().resolve(cacheFile)))
             .filter(last -> Duration.between(last.readAt(), Instant.now()).compareTo(maxAge) < 0)
             .orElseThrow(() -> failure);
-    new Output(shell, false)
-        .progress(
-            "Warning: "
-                + failure.getMessage()
-                + ". Using the nodes that the registry listed at "
-                + known.readAt()
-                + ".");
+    String warning = "Warning: %s. Using the nodes that the registry listed at %s.";
+    options.progress(warning.formatted(failure.getMessage(), known.readAt()));
     return known;
   }
 
   /** Reads the members that can be called. The list may be empty. */
   public List<NodeAddress> addresses() {
     return addresses(read());
+  }
+
+  /** As {@link #addresses()}, but uses a reading of at most {@code maxAge} if the chain is away. */
+  public List<NodeAddress> addresses(Duration maxAge) {
+    try {
+      return addresses();
+    } catch (ChainException e) {
+      return lastKnown(e, maxAge).nodes();
+    }
   }
 
   private static List<NodeAddress> addresses(ChainSnapshot registry) {
@@ -153,13 +155,7 @@ public final class ClusterNodes implements AutoCloseable {
    * serve apps in their grace period, so it uses the last known ones while the chain is away.
    */
   public ClusterCaller asApp(CallerKeys keys, UnaryOperator<List<NodeAddress>> select) {
-    List<NodeAddress> nodes;
-    try {
-      nodes = addresses();
-    } catch (ChainException e) {
-      nodes = lastKnown(e, MAX_UNREAD).nodes();
-    }
-    return callers(nodes, select, node -> NodeCaller.asApp(node, keys, transport));
+    return callers(addresses(MAX_UNREAD), select, node -> NodeCaller.asApp(node, keys, transport));
   }
 
   private ClusterCaller callers(
@@ -167,21 +163,16 @@ public final class ClusterNodes implements AutoCloseable {
       UnaryOperator<List<NodeAddress>> select,
       Function<NodeAddress, NodeCaller> caller) {
     if (nodes.isEmpty()) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
+      throw CommandException.unavailable(
           "The registry lists no usable node. Check KMS_APP_ID and the registry's address");
     }
     Consumer<NodeAddress> check =
         clusterKey.isPresent()
             ? new ClusterKeyPin(clusterKey.get(), transport)::require
             : node -> {};
-    return new ClusterCaller(
-            select.apply(nodes).stream()
-                .map(caller)
-                .map(one -> one.withChannels(channels))
-                .toList(),
-            check)
-        .reportingTo(new Output(shell, false)::progress);
+    List<NodeCaller> selected =
+        select.apply(nodes).stream().map(caller).map(one -> one.withChannels(channels)).toList();
+    return new ClusterCaller(selected, check).reportingTo(options::progress);
   }
 
   @Override

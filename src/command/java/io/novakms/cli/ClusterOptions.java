@@ -1,22 +1,20 @@
 package io.novakms.cli;
 
-import io.novakms.config.TypedPath;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
+import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.Model.CommandSpec;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options that locate a cluster. A subcommand includes them as a picocli mixin. */
-public final class ClusterOptions {
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec command;
+public sealed class ClusterOptions extends CommandPart permits PinnedClusterOptions {
 
   @Option(
       names = "--settings",
@@ -30,7 +28,7 @@ public final class ClusterOptions {
       names = "--rpc",
       paramLabel = "URL",
       description = "The chain's JSON-RPC provider. Default: NODE_URL of the settings.")
-  private URI rpc;
+  private Optional<URI> rpc;
 
   @Option(
       names = "--ca",
@@ -45,7 +43,7 @@ public final class ClusterOptions {
 
   /** Returns the settings file that the option or the environment names. */
   public Optional<Path> file() {
-    return Optional.ofNullable(file).or(() -> pathIn(shell(), "NOVA_KMS_SETTINGS"));
+    return Optional.ofNullable(file).or(() -> shell().path("NOVA_KMS_SETTINGS"));
   }
 
   /**
@@ -56,7 +54,7 @@ public final class ClusterOptions {
    */
   public ClusterSettings settings() {
     if (settings == null) {
-      settings = ClusterSettings.of(file(), Optional.ofNullable(rpc), shell().environment());
+      settings = ClusterSettings.of(file(), rpc, shell().environment());
     }
     return settings;
   }
@@ -68,21 +66,32 @@ public final class ClusterOptions {
 
   /** Returns the providers of a cluster whose settings file does not exist yet. */
   List<URI> providersWithoutFile() {
-    if (rpc == null && shell().variable("NODE_URL").isEmpty()) {
+    if (rpc.isEmpty() && shell().variable("NODE_URL").isEmpty()) {
       throw new ToolException("--rpc is needed");
     }
-    return ClusterSettings.of(Optional.empty(), Optional.ofNullable(rpc), shell().environment())
-        .providers();
+    return ClusterSettings.of(Optional.empty(), rpc, shell().environment()).providers();
   }
 
   /** As {@link #authorities}, for a cluster whose settings file does not exist yet. */
   Optional<Path> authoritiesWithoutFile() {
-    return Optional.ofNullable(authorities).or(() -> pathIn(shell(), "KMS_CA_FILE"));
+    return Optional.ofNullable(authorities).or(() -> shell().path("KMS_CA_FILE"));
   }
 
   /** Opens the chain's provider. The caller closes it. */
   public JsonRpc provider() {
     return Machine.provider(Machine.world(authorities()), workingProvider());
+  }
+
+  /** Returns what {@code reader} reads from the cluster's contracts. */
+  public <T> T readContracts(Function<OwnedContracts, T> reader) {
+    try (JsonRpc provider = provider()) {
+      return reader.apply(contractsAt(new PatientRpc(provider)));
+    }
+  }
+
+  /** Returns the cluster's contracts behind {@code rpc}. */
+  public OwnedContracts contractsAt(PatientRpc rpc) {
+    return new OwnedContracts(rpc, settings().appRegistry(), settings().kmsRegistry());
   }
 
   /** Returns the first provider of the settings that works. Each command chooses only once. */
@@ -91,18 +100,5 @@ public final class ClusterOptions {
       working = Machine.firstWorking(Machine.world(authorities()), settings().providers());
     }
     return working;
-  }
-
-  /** Returns the path in an environment variable. */
-  public static Optional<Path> pathIn(Shell shell, String variable) {
-    try {
-      return shell.variable(variable).map(TypedPath::parse);
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(variable + " is not a valid path: " + e.getMessage());
-    }
-  }
-
-  Shell shell() {
-    return NovaKmsCommand.of(command).shell();
   }
 }

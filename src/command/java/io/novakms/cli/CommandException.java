@@ -21,6 +21,16 @@ public final class CommandException extends RuntimeException {
     this.code = code;
   }
 
+  /** Returns a failure with the code {@link ExitCode#REFUSED}. */
+  public static CommandException refused(String message) {
+    return new CommandException(ExitCode.REFUSED, message);
+  }
+
+  /** Returns a failure with the code {@link ExitCode#UNAVAILABLE}. */
+  public static CommandException unavailable(String message) {
+    return new CommandException(ExitCode.UNAVAILABLE, message);
+  }
+
   /** Returns the exit code. */
   public ExitCode code() {
     return code;
@@ -33,8 +43,7 @@ public final class CommandException extends RuntimeException {
   /** Refuses a list that the node could not confirm, because a missing name would look absent. */
   public static void requireCompleteList(boolean isComplete) {
     if (!isComplete) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
+      throw unavailable(
           "The node could not confirm that the list is complete. Try again, or accept the node's own list with --no-consistent");
     }
   }

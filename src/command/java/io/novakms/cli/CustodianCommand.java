@@ -1,14 +1,17 @@
 package io.novakms.cli;
 
-import io.novakms.attestation.AttestationVerifier;
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.config.TypedText;
 import io.novakms.custodian.CustodianCommands;
 import io.novakms.custodian.GiveOptions;
 import io.novakms.custodian.NodeTarget;
 import io.novakms.secret.custody.Purpose;
+import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.OriginCheck;
+import io.novakms.tool.Terminal;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -22,7 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "custodian",
     description = "Hold a share of the master secret, and give it to a cluster that lost it.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CustodianCommand.NewKey.class,
       CustodianCommand.Fingerprint.class,
@@ -40,27 +42,30 @@ final class CustodianCommand {
       "Certificate authorities to trust besides Java's, in PEM. Default: KMS_CA_FILE.";
 
   /** Runs one operation. */
-  abstract static class Operation extends ToolCommand {
+  abstract static class Operation extends Subcommand {
     /** Returns false if the node refused or proved nothing. */
     abstract boolean run(CustodianCommands commands);
 
+    /** Returns the value of {@code --password-file}. */
+    Optional<Path> passwordFile() {
+      return Optional.empty();
+    }
+
     @Override
     protected final ExitCode run() {
+      Terminal terminal =
+          new CommandTerminal(
+              this, passwordFile(), "KMS_CUSTODIAN_PASSWORD", "Give the share?", () -> {});
       CustodianCommands commands =
-          new CustodianCommands(
-              terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"),
-              Clock.systemUTC(),
-              this::settings);
+          new CustodianCommands(terminal, Clock.systemUTC(), this::settings);
       boolean succeeded = run(commands);
       output().result(commands.result().put("ok", succeeded), () -> {});
-      return succeeded ? ExitCode.OK : ExitCode.REFUSED;
+      return ExitCode.okIf(succeeded);
     }
 
     private ClusterSettings settings() {
       return ClusterSettings.of(
-          ClusterOptions.pathIn(shell(), "NOVA_KMS_SETTINGS"),
-          Optional.empty(),
-          shell().environment());
+          shell().path("NOVA_KMS_SETTINGS"), Optional.empty(), shell().environment());
     }
   }
 
@@ -91,10 +96,10 @@ final class CustodianCommand {
         description =
             "Accept only this enclave image: PCR 0, 1 and 2 in hex, or the output of capsule-cli"
                 + " build or a file with it. give requires it if a version of the KMS was enrolled with one.")
-    private String measurement;
+    private Optional<String> measurement;
 
     @Option(names = OriginCheck.IMAGES, paramLabel = "PCRS", description = OriginCheck.IMAGES_HELP)
-    private String originMeasurement;
+    private Optional<String> originMeasurement;
 
     @Option(names = OriginCheck.WAIVER, description = OriginCheck.WAIVER_HELP)
     private boolean allowsUnprovenOrigin;
@@ -103,23 +108,22 @@ final class CustodianCommand {
         names = "--root",
         paramLabel = "SHA256",
         description = "The root certificate of emulated enclaves, instead of AWS's.")
-    private String root;
+    private Optional<String> root;
 
     @Option(names = "--ca", paramLabel = "FILE", description = CA)
     private Path authorities;
 
     NodeTarget target() {
-      boolean waivesImage = measurement != null && TypedText.isNone(measurement);
+      boolean waivesImage = measurement.filter(TypedText::isNone).isPresent();
       return new NodeTarget(
           node,
           Optional.ofNullable(authorities),
-          ToolCommand.parsed("--root", root, AttestationVerifier::new)
-              .orElseGet(AttestationVerifier::new),
+          parsed("--root is invalid", () -> AttestationCheck.verifier(root)),
           waivesImage
               ? Optional.empty()
-              : ToolCommand.parsed("--measurement", measurement, Measurements::image),
+              : parsed("--measurement", measurement, Measurements::image),
           waivesImage,
-          ToolCommand.parsed(OriginCheck.IMAGES, originMeasurement, Measurements::image),
+          parsed(OriginCheck.IMAGES, originMeasurement, Measurements::image),
           allowsUnprovenOrigin);
     }
   }
@@ -173,14 +177,14 @@ final class CustodianCommand {
     private Path file;
 
     @Option(names = "--rpc", paramLabel = "URL", description = RPC)
-    private URI rpc;
+    private Optional<URI> rpc;
 
     @Option(names = "--ca", paramLabel = "FILE", description = CA)
     private Path authorities;
 
     @Override
     boolean run(CustodianCommands commands) {
-      commands.look(file, Optional.ofNullable(rpc), Optional.ofNullable(authorities));
+      commands.look(file, rpc, Optional.ofNullable(authorities));
       return true;
     }
   }

@@ -8,7 +8,6 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +70,7 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
       names = "--seed",
       paramLabel = "TEXT",
       description = "Derive all keys from this text, so that every run has the same ones.")
-  private String seed;
+  private Optional<String> seed;
 
   @Option(
       names = "--generations",
@@ -115,31 +114,23 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
     }
     DevOptions options =
         new DevOptions(
-            port,
-            apps,
-            Optional.ofNullable(seed),
-            Optional.ofNullable(data),
-            settings,
-            generations,
-            listenAddress());
+            port, apps, seed, Optional.ofNullable(data), settings, generations, listenAddress());
     String loss =
-        seed == null
+        seed.isEmpty()
             ? " that keeps nothing: without --data DIR, each run has new keys and no values"
             : " that keeps no values: without --data DIR, each run starts empty";
-    output()
-        .progress(
-            "Starting a development node%s. NOT FOR PRODUCTION: its keys are not secret."
-                .formatted(data == null ? loss : ""));
+    progress(
+        "Starting a development node%s. NOT FOR PRODUCTION: its keys are not secret."
+            .formatted(data == null ? loss : ""));
     if (!options.listen().equals(ListenAddress.LOOPBACK)) {
-      output()
-          .progress(
-              "WARNING: everyone who can connect to "
-                  + listen
-                  + " can act as your apps, without a password.");
+      progress(
+          "WARNING: everyone who can connect to "
+              + listen
+              + " can act as your apps, without a password.");
     }
     NodeLog log = NodeLog.show(output(), isVerbose);
     try (DevCluster cluster = DevCluster.start(options)) {
-      cluster.warnings().forEach(output()::progress);
+      cluster.warnings().forEach(this::progress);
       if (command.isEmpty()) {
         serve(cluster);
       } else {
@@ -177,18 +168,17 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
       // Nobody can use this node. Main reports the failure.
       return;
     }
-    output().progress("Serving at " + cluster.url() + ". Stop it with Ctrl-C.");
+    progress("Serving at " + cluster.url() + ". Stop it with Ctrl-C.");
     awaitEnd();
   }
 
   private int runCommand(String name, DevCluster cluster) {
     Map<String, String> environment = new LinkedHashMap<>();
-    for (Map.Entry<String, JsonNode> variable : cluster.description().path("env").properties()) {
-      environment.put(variable.getKey(), variable.getValue().asString(""));
-    }
+    JsonNode variables = cluster.description().path("env");
+    variables.forEachEntry((variable, value) -> environment.put(variable, value.asString("")));
     // The cluster serves clients in both modes, so the user's choice stays.
     shell().variable(MODE).ifPresent(mode -> environment.put(MODE, mode));
-    output().progress("Serving at " + cluster.url() + " until " + name + " ends.");
+    progress("Serving at " + cluster.url() + " until " + name + " ends.");
     return program.run(environment, Optional.of(STOP_TIMEOUT), cluster::close);
   }
 
@@ -200,18 +190,16 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
     lines.add("# Owner:      " + cluster.at("/owner/wallet").asString(""));
     lines.add("# Owner key:  " + cluster.at("/owner/private_key").asString(""));
     for (JsonNode app : cluster.path("apps")) {
+      String wallet = app.path("wallet").asString("");
+      String url = app.path("capsule_url").asString("");
       lines.add(
-          String.format(
-              "# App %-8swallet %s, Capsule API %s",
-              app.path("app_id") + ":",
-              app.path("wallet").asString(""),
-              app.path("capsule_url").asString("")));
+          "# App %-8swallet %s, Capsule API %s".formatted(app.path("app_id") + ":", wallet, url));
     }
     lines.add("# Environment of app 2, for the Python, TypeScript and Java clients and nova-kms:");
     for (Map.Entry<String, JsonNode> variable : cluster.path("env").properties()) {
       lines.add("export " + variable.getKey() + "=" + quoted(variable.getValue().asString("")));
     }
-    output().bytes((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+    output().verbatim(String.join("\n", lines) + "\n");
   }
 
   private static String quoted(String value) {
@@ -226,7 +214,7 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
         new CountDownLatch(1).await();
       }
     } catch (IOException e) {
-      output().progress("Standard input failed. Stopping.");
+      progress("Standard input failed. Stopping.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -26,17 +26,19 @@ public enum ExitCode {
 
   /** Returns the code with which a command ends if it throws {@code e}. */
   public static ExitCode of(Exception e) {
-    if (e instanceof CommandException known) {
-      return known.code();
-    }
-    if (e instanceof CallException call) {
-      return ofCall(call);
-    }
-    if (e instanceof UnknownOutcomeException
-        || e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
-      return UNAVAILABLE;
-    }
-    return e instanceof ToolException || e instanceof KmsException ? FAILED : INTERNAL;
+    return switch (e) {
+      case CommandException known -> known.code();
+      case CallException call -> ofCall(call);
+      case UnknownOutcomeException _ -> UNAVAILABLE;
+      case KmsException failure when failure.kind() == KmsException.Kind.UNAVAILABLE -> UNAVAILABLE;
+      case ToolException _, KmsException _ -> FAILED;
+      default -> INTERNAL;
+    };
+  }
+
+  /** Returns the code of a command whose check has this result. */
+  public static ExitCode okIf(boolean hasPassed) {
+    return hasPassed ? OK : REFUSED;
   }
 
   private static ExitCode ofCall(CallException call) {

@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.RegistryCommands;
@@ -52,11 +54,8 @@ final class HandoverCommands {
         }
         return commands.cancelTransfer();
       }
-      if (receiver == null) {
-        throw new ToolException("ADDRESS is needed");
-      }
-      return commands.transfer(
-          receiver, Optional.ofNullable(app), new AdminProbe(cluster, output()));
+      require(receiver != null, "ADDRESS is needed");
+      return commands.transfer(receiver, Optional.ofNullable(app), new AdminProbe(cluster));
     }
   }
 

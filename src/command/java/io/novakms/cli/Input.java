@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.prompt.Prompt;
 import io.novakms.cli.prompt.Prompt.Kind;
 import io.novakms.config.TypedText;
@@ -124,12 +126,9 @@ public final class Input {
    * hidden prompt. A byte order mark and a final line break are not part of it.
    */
   public char[] password(Optional<Path> file, String variable) {
+    String missing = missing("open the key file or to log in", variable);
     return saved(file, variable)
-        .orElseGet(
-            () ->
-                hidden(
-                    "Password of the key file: ",
-                    missing("open the key file or to log in", variable)))
+        .orElseGet(() -> hidden("Password of the key file: ", missing))
         .toCharArray();
   }
 
@@ -152,13 +151,22 @@ public final class Input {
    *
    * @throws ToolException if there is no terminal
    */
-  public boolean confirms(String question) {
+  boolean confirms(String question) {
     return shell
         .prompt()
         .orElseThrow(() -> new ToolException("There is no terminal to confirm at. Add --yes"))
         .ask(question + " Type yes: ", Kind.CONFIRMATION, MAX_PASSWORD_BYTES)
         .filter(answer -> answer.strip().equalsIgnoreCase("yes"))
         .isPresent();
+  }
+
+  /**
+   * Asks {@code question}, unless the user has agreed with {@code --yes}.
+   *
+   * @param undone completes "Nothing was", for the error after a refusal
+   */
+  public void confirm(boolean hasAgreed, String question, String undone) {
+    require(hasAgreed || confirms(question), "Not confirmed. Nothing was " + undone);
   }
 
   private Optional<String> saved(Optional<Path> file, String variable) {

@@ -9,8 +9,8 @@ import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Machine;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -35,7 +35,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
   private static final long MAX_BYTES = 1 << 20;
-  private static final UrlPolicy ANY_URL = new UrlPolicy(false, true);
 
   /** Returns the name of a cluster's file: a hash, because the provider's URL may contain a key. */
   static String fileFor(ClusterSettings settings) {
@@ -49,9 +48,8 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
       byte[] bytes = ToolFiles.read(file, MAX_BYTES, "a list of nodes");
       JsonNode json = StrictJson.object(new String(bytes, StandardCharsets.UTF_8));
       List<NodeAddress> nodes = json.path("nodes").valueStream().map(LastKnownNodes::node).toList();
-      return Optional.of(
-              new LastKnownNodes(Instant.parse(json.path("read_at").asString("")), nodes))
-          .filter(known -> !nodes.isEmpty());
+      Instant readAt = Instant.parse(json.path("read_at").asString(""));
+      return nodes.isEmpty() ? Optional.empty() : Optional.of(new LastKnownNodes(readAt, nodes));
     } catch (ToolException | KmsException | IllegalArgumentException | DateTimeException e) {
       return Optional.empty();
     }
@@ -86,7 +84,7 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
 
   private static NodeAddress node(JsonNode json) {
     return new NodeAddress(
-        ANY_URL.check(LenientJson.text(json.path("url"))),
+        Machine.ANY_URL.check(LenientJson.text(json.path("url"))),
         Wallet.parse(json.path("wallet").asString("")),
         TeePublicKey.parse(json.path("tee_pubkey").asString("")));
   }

@@ -21,6 +21,7 @@ import java.util.logging.LogManager;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -89,14 +90,15 @@ public final class Main {
             .registerConverter(Path.class, converter(TypedPath::parse))
             .registerConverter(URI.class, converter(TypedUrl::parse))
             .registerConverter(Wallet.class, converter(TypedAddress::parse))
-            .registerConverter(PinOption.Choice.class, converter(PinOption.Choice::parse))
+            .registerConverter(
+                PinnedClusterOptions.Choice.class, converter(PinnedClusterOptions.Choice::parse))
             .registerConverter(AppId.class, converter(AppId::parse))
             .setExpandAtFiles(false)
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setUsageHelpWidth(HELP_WIDTH)
             .setOut(new PrintWriter(shell.out(), true))
             .setErr(new PrintWriter(shell.err(), true))
-            .setParameterExceptionHandler((e, typed) -> misused(e, typed))
+            .setParameterExceptionHandler(Main::misused)
             .setExecutionExceptionHandler((e, failed, parsed) -> failed(e, failed));
     Map<String, String> codes = new LinkedHashMap<>();
     Stream.of(ExitCode.values()).forEach(code -> codes.put("  " + code.number(), code.meaning()));
@@ -106,10 +108,10 @@ public final class Main {
   }
 
   private static void addHeadings(CommandLine command) {
-    command
-        .getCommandSpec()
-        .usageMessage()
-        .abbreviateSynopsis(true)
+    UsageMessageSpec help = command.getCommandSpec().usageMessage();
+    // picocli brackets the label, but a group can do nothing without a subcommand.
+    help.synopsisSubcommandLabel(help.synopsisSubcommandLabel().replace("[COMMAND]", "COMMAND"));
+    help.abbreviateSynopsis(true)
         .sortOptions(false)
         .descriptionHeading("%n")
         .parameterListHeading("%nArguments:%n")
@@ -133,11 +135,10 @@ public final class Main {
   private static int misused(ParameterException e, String[] typed) {
     CommandLine command = e.getCommandLine();
     PrintWriter err = command.getErr();
+    err.println(Terminal.shown(e.getMessage()));
     if (!command.getSubcommands().isEmpty() && !(e instanceof UnmatchedArgumentException)) {
-      err.println(Terminal.shown(e.getMessage()));
       command.usage(err);
     } else {
-      err.println(Terminal.shown(e.getMessage()));
       UnmatchedArgumentException.printSuggestions(e, err);
       err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
     }

@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.caller.ClusterCaller;
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.WalletKey;
@@ -8,7 +10,7 @@ import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,64 +25,52 @@ public abstract class ManagingCommand extends Subcommand {
 
   @Mixin private WalletOptions wallet;
   @Mixin private AppKeysOption keys;
-
-  /**
-   * A caller whose keys are loaded.
-   *
-   * @param app empty only for an instance, whose app the nodes know
-   * @param caller calls those nodes that its second argument selects
-   */
-  public record Manager(
-      Optional<AppId> app,
-      Wallet wallet,
-      boolean isInstance,
-      Optional<GrantFile> grant,
-      BiFunction<ClusterNodes, UnaryOperator<List<NodeAddress>>, ClusterCaller> caller) {}
+  @Mixin protected PinnedClusterOptions cluster;
 
   /** For subclasses, which picocli instantiates. */
   protected ManagingCommand() {}
 
   /**
-   * Loads the keys. A typed option counts before the environment, and there a wallet comes first.
+   * Loads the keys, finds the nodes and returns the result of {@code work}. A typed option counts
+   * before the environment, and there a wallet comes first.
    *
    * @param admitsInstance whether an app's keys may come without a grant
+   * @param select returns the nodes that may be called
    * @throws ToolException if the options do not name one caller and one app
    */
-  protected final Manager manager(boolean admitsInstance) {
+  protected final <T> T manage(
+      boolean admitsInstance,
+      UnaryOperator<List<NodeAddress>> select,
+      Function<AppRoutes, T> work) {
     if (keys.isTyped() && wallet.typedFile().isPresent()) {
       throw new ToolException("Use either --key or --app-keys");
     }
     if (!keys.isTyped() && (wallet.file().isPresent() || keys.directory().isEmpty())) {
-      return person();
+      require(app != null, "Missing required option: '--app=ID'");
+      WalletKey key = wallet.load();
+      try (ClusterNodes nodes = new ClusterNodes(cluster, cluster.pin())) {
+        return work.apply(new AppRoutes(nodes.asPerson(key, select), app, false, nodes.isPinned()));
+      }
     }
     AppKeysOption.Loaded own = keys.load();
-    if (own.grant().isEmpty() && !admitsInstance) {
-      throw new ToolException(
-          "A wallet is required. Name its key file with --key FILE, or use --app-keys with a"
-              + " directory that has a grant.json");
-    }
+    require(
+        own.grant().isPresent() || admitsInstance,
+        "A wallet is required. Name its key file with --key FILE, or use --app-keys with a"
+            + " directory that has a grant.json");
     Optional<AppId> granting = own.grant().map(grant -> grant.terms().app());
     if (app != null && granting.isPresent() && !granting.get().equals(app)) {
       throw new ToolException("The grant is from app " + granting.get() + ", not from app " + app);
     }
-    return new Manager(
-        granting.or(() -> Optional.ofNullable(app)),
-        own.keys().wallet(),
-        granting.isEmpty(),
-        own.grant(),
-        (nodes, select) -> nodes.asApp(own.keys(), select));
-  }
-
-  private Manager person() {
-    if (app == null) {
-      throw new ToolException("Missing required option: '--app=ID'");
+    Optional<Wallet> pin = own.grant().map(cluster::pinOfHolder).orElseGet(cluster::pin);
+    try (ClusterNodes nodes = new ClusterNodes(cluster, pin)) {
+      ClusterCaller caller = nodes.asApp(own.keys(), select);
+      AppId actual =
+          granting.orElseGet(() -> AppId.parse(caller.probe().path("app_id").asString("")));
+      if (app != null && !app.equals(actual)) {
+        throw new ToolException(
+            "The keys belong to app " + actual + ". Check --app and --app-keys");
+      }
+      return work.apply(new AppRoutes(caller, actual, granting.isEmpty(), nodes.isPinned()));
     }
-    WalletKey key = wallet.load();
-    return new Manager(
-        Optional.of(app),
-        key.wallet(),
-        false,
-        Optional.empty(),
-        (nodes, select) -> nodes.asPerson(key, select));
   }
 }

@@ -12,7 +12,6 @@ import picocli.CommandLine.ScopeType;
     name = "nova-kms",
     description = "Runs, operates and uses Nova KMS.",
     versionProvider = NovaKmsCommand.Version.class,
-    synopsisSubcommandLabel = "COMMAND",
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})
 final class NovaKmsCommand {
   private final Shell shell;

@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
@@ -50,10 +52,10 @@ final class RegisterCommand extends RegistryCommand.Change {
   private boolean ifNew;
 
   @Option(names = "--url", paramLabel = "URL", description = RegistryCommand.URL)
-  private URI url;
+  private Optional<URI> url;
 
   @Option(names = "--app", paramLabel = "ID", description = RegistryCommand.APP)
-  private AppId app;
+  private Optional<AppId> app;
 
   @Option(
       names = "--version",
@@ -61,16 +63,16 @@ final class RegisterCommand extends RegistryCommand.Change {
       description =
           "The version's id, or its name if that is not a number. A registered wallet moves to"
               + " it. Default: the newest, for a wallet that is not registered.")
-  private String version;
+  private Optional<String> version;
 
   @Option(names = "--wallet", paramLabel = "ADDRESS", description = "The instance's wallet.")
-  private Wallet instanceWallet;
+  private Optional<Wallet> instanceWallet;
 
   @Option(
       names = "--tee-pubkey",
       paramLabel = "HEX",
       description = "Its P-384 public key. A wallet that moves keeps its key without it.")
-  private String teePubkey;
+  private Optional<String> teePubkey;
 
   @Option(
       names = "--as-node",
@@ -87,28 +89,25 @@ final class RegisterCommand extends RegistryCommand.Change {
 
   @Override
   ObjectNode run(RegistryCommands commands) {
-    if (asNode && app != null) {
+    if (asNode && app.isPresent()) {
       throw new ToolException("--as-node can't be combined with --app");
     }
-    RegisterOptions options =
-        new RegisterOptions(
-            Optional.ofNullable(app), asNode, Optional.ofNullable(version), ifNew, force);
+    RegisterOptions options = new RegisterOptions(app, asNode, version, ifNew, force);
     if (identities != null) {
       return commands.register(readIdentities(), options);
     }
     if (node != null) {
-      return commands.registerNode(node, Optional.ofNullable(url), options);
+      return commands.registerNode(node, url, options);
     }
     Optional<TeePublicKey> key = parsed("--tee-pubkey", teePubkey, TeePublicKey::parse);
-    return commands.registerWallet(
-        Optional.ofNullable(instanceWallet), key, Optional.ofNullable(url), options);
+    return commands.registerWallet(instanceWallet, key, url, options);
   }
 
   private List<NewInstance> readIdentities() {
-    if (node != null || instanceWallet != null || teePubkey != null) {
+    if (node != null || instanceWallet.isPresent() || teePubkey.isPresent()) {
       throw new ToolException("--identity can't be combined with --node, --wallet or --tee-pubkey");
     }
-    if (url != null && identities.size() > 1) {
+    if (url.isPresent() && identities.size() > 1) {
       throw new ToolException("--url is the URL of one instance, so it needs a single --identity");
     }
     List<NewInstance> instances = new ArrayList<>();
@@ -131,11 +130,10 @@ final class RegisterCommand extends RegistryCommand.Change {
 
   private NewInstance read(Path path) {
     IdentityFile saved = IdentityFile.read(path);
-    if (saved.url().isEmpty() && app == null) {
+    if (saved.url().isEmpty() && app.isEmpty()) {
       // As an instance of the KMS, it would be given the master secret.
       throw new ToolException(path + " belongs to an app, not a node. Name it with --app ID");
     }
-    return new NewInstance(
-        saved.wallet(), saved.key(), Optional.ofNullable(url).or(saved::url).map(URI::toString));
+    return new NewInstance(saved.wallet(), saved.key(), url.or(saved::url).map(URI::toString));
   }
 }

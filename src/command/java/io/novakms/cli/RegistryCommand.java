@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -14,13 +16,13 @@ import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.math.BigInteger;
 import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms registry}: the options and help of {@link RegistryCommands}. */
@@ -31,7 +33,6 @@ import tools.jackson.databind.node.ObjectNode;
       "A change is shown and confirmed before it is sent. Without --key, its transaction is"
           + " printed for a hardware wallet or a multisig. Only deploy and import need a key."
     },
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       RegistryCommand.NewKey.class,
       RegistryCommand.Deploy.class,
@@ -61,15 +62,20 @@ final class RegistryCommand {
       "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
 
   /** Runs one operation. */
-  abstract static class Operation extends ToolCommand {
+  abstract static class Operation extends Subcommand {
     /** Does the work, and returns its result for programs. */
     abstract ObjectNode run(Terminal terminal);
 
+    /** Returns the value of {@code --password-file}. */
+    Optional<Path> passwordFile() {
+      return Optional.empty();
+    }
+
     @Override
     protected final ExitCode run() {
-      ObjectNode result = run(terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?"));
+      ObjectNode result = run(CommandTerminal.ofOwner(this, passwordFile(), () -> {}));
       output().result(result, () -> {});
-      return RegistryCommands.isUnfinished(result) ? ExitCode.REFUSED : ExitCode.OK;
+      return ExitCode.okIf(!RegistryCommands.isUnfinished(result));
     }
   }
 
@@ -148,7 +154,7 @@ final class RegistryCommand {
               .create(terminal.newPassword())
               .wallet();
       terminal.out().println(wallet);
-      return JsonNodeFactory.instance.objectNode().put("wallet", wallet.address());
+      return Output.object().put("wallet", wallet.address());
     }
   }
 
@@ -175,13 +181,13 @@ final class RegistryCommand {
         names = "--app-registry",
         paramLabel = "ADDRESS",
         description = "Deploy only KMSRegistry, beside this existing registry.")
-    private Wallet registry;
+    private Optional<Wallet> registry;
 
     @Option(
         names = "--app",
         paramLabel = "ID",
         description = "The KMS's app in that registry. Without it, run set-app afterwards.")
-    private AppId app;
+    private Optional<AppId> app;
 
     @Option(names = "--unlinked", description = UNLINKED)
     private boolean unlinked;
@@ -197,8 +203,8 @@ final class RegistryCommand {
           new DeployOptions(
               cluster.providersWithoutFile(),
               cluster.file().orElseThrow(() -> new ToolException("--settings is needed")),
-              Optional.ofNullable(registry),
-              Optional.ofNullable(app),
+              registry,
+              app,
               unlinked);
       OwnerOptions owner =
           new OwnerOptions(wallet.file(), Optional.empty(), cluster.authoritiesWithoutFile(), yes);
@@ -240,10 +246,10 @@ final class RegistryCommand {
         description =
             "The enclave image: PCR 0, 1 and 2 in hex, the output of capsule-cli build or a file"
                 + " with it, or the keccak256 of the three PCRs.")
-    private String measurement;
+    private Optional<String> measurement;
 
     @Option(names = "--app", paramLabel = "ID", description = APP)
-    private AppId app;
+    private Optional<AppId> app;
 
     @Option(
         names = "--new-app",
@@ -258,7 +264,7 @@ final class RegistryCommand {
     @Override
     ObjectNode run(RegistryCommands commands) {
       Optional<byte[]> image = parsed("--measurement", measurement, Measurements::codeMeasurement);
-      return commands.enroll(name, image, Optional.ofNullable(app), newApp, force);
+      return commands.enroll(name, image, app, newApp, force);
     }
   }
 
@@ -271,14 +277,14 @@ final class RegistryCommand {
     private URI node;
 
     @Option(names = "--url", paramLabel = "URL", description = URL)
-    private URI url;
+    private Optional<URI> url;
 
     @Option(names = "--force", description = FORCE)
     private boolean force;
 
     @Override
     ObjectNode run(RegistryCommands commands) {
-      return commands.update(node, Optional.ofNullable(url), force);
+      return commands.update(node, url, force);
     }
   }
 
@@ -316,11 +322,11 @@ final class RegistryCommand {
       footer = {"  nova-kms registry list", "  nova-kms registry list --app 2 --json"})
   static final class Listing extends OnCluster {
     @Option(names = "--app", paramLabel = "ID", description = APP)
-    private AppId app;
+    private Optional<AppId> app;
 
     @Override
     ObjectNode run(RegistryCommands commands) {
-      return commands.list(Optional.ofNullable(app));
+      return commands.list(app);
     }
   }
 
@@ -333,11 +339,11 @@ final class RegistryCommand {
       footer = {"  nova-kms registry apps", "  nova-kms registry apps --json > apps.json"})
   static final class Apps extends OnCluster {
     @Option(names = "--app", paramLabel = "ID", description = "Show only this app.")
-    private AppId app;
+    private Optional<AppId> app;
 
     @Override
     ObjectNode run(RegistryCommands commands) {
-      return commands.apps(Optional.ofNullable(app));
+      return commands.apps(app);
     }
   }
 
@@ -356,7 +362,7 @@ final class RegistryCommand {
     private String amount;
 
     @Option(names = "--app", paramLabel = "ID", description = APP)
-    private AppId app;
+    private Optional<AppId> app;
 
     @Override
     ObjectNode run(RegistryCommands commands) {
@@ -365,7 +371,7 @@ final class RegistryCommand {
           recipient.equals("all")
               ? Optional.empty()
               : Optional.of(ClusterSettings.typed(recipient));
-      return commands.fund(receiver, wei, Optional.ofNullable(app));
+      return commands.fund(receiver, wei, app);
     }
   }
 }

@@ -39,7 +39,7 @@ final class RegistryImportCommand extends RegistryCommand.Sending {
       names = "--kms-app",
       paramLabel = "ID",
       description = "The KMS's former id, if it has another one in the new registry.")
-  private AppId kmsApp;
+  private Optional<AppId> kmsApp;
 
   @Override
   OwnerOptions ownerOptions() {
@@ -50,6 +50,6 @@ final class RegistryImportCommand extends RegistryCommand.Sending {
   @Override
   ObjectNode run(RegistryCommands commands) {
     JsonNode export = JsonFile.read(input(), file, MAX_BYTES);
-    return commands.importApps(export, Optional.ofNullable(kmsApp), dryRun);
+    return commands.importApps(export, kmsApp, dryRun);
   }
 }

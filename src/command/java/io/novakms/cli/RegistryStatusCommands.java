@@ -19,7 +19,7 @@ final class RegistryStatusCommands {
         names = "--app",
         paramLabel = "ID",
         description = "The app's id. Default, with --version: the KMS's own app.")
-    private AppId app;
+    private Optional<AppId> app;
 
     @Option(
         names = "--version",
@@ -27,10 +27,10 @@ final class RegistryStatusCommands {
         description =
             "The version's id, or its name if that is not a number. Without it, the whole app is"
                 + " changed.")
-    private String version;
+    private Optional<String> version;
 
     final StatusOptions options(boolean isForced) {
-      return new StatusOptions(Optional.ofNullable(app), Optional.ofNullable(version), isForced);
+      return new StatusOptions(app, version, isForced);
     }
   }
 

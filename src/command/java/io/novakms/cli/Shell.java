@@ -1,8 +1,12 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.cli.prompt.Prompt;
+import io.novakms.config.TypedPath;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -46,6 +50,11 @@ public record Shell(
   /** Returns an environment variable; empty if it is unset or blank. */
   public Optional<String> variable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+  }
+
+  /** Returns the path in an environment variable. */
+  public Optional<Path> path(String name) {
+    return parsed(name + " is not a valid path", () -> variable(name).map(TypedPath::parse));
   }
 
   /** Leaves out the environment, which may hold passwords. */

@@ -51,7 +51,7 @@ final class SignalRelay {
         new SignalHandlers(PASSED, name -> started.thenAccept(child -> pass(name, child)));
     try {
       ChildProcess child = ChildProcess.start(program, EXIT_TIMEOUT, afterStop);
-      started.complete(child.handle());
+      started.complete(child.process().toHandle());
       return child.await();
     } finally {
       // A wrapper such as sh or npm may end without stopping the programs that it started.

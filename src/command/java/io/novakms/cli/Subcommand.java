@@ -1,12 +1,9 @@
 package io.novakms.cli;
 
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** A subcommand that does work, as opposed to a group that only holds other subcommands. */
-public abstract class Subcommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+public abstract class Subcommand extends CommandPart implements Callable<Integer> {
 
   /** For subclasses, which picocli instantiates. */
   protected Subcommand() {}
@@ -22,20 +19,5 @@ public abstract class Subcommand implements Callable<Integer> {
   @Override
   public final Integer call() {
     return run().number();
-  }
-
-  /** Returns the streams and the environment. */
-  protected final Shell shell() {
-    return NovaKmsCommand.of(spec).shell();
-  }
-
-  /** Returns the reader of secrets and confirmations. */
-  protected final Input input() {
-    return NovaKmsCommand.of(spec).input();
-  }
-
-  /** Returns the printer of results and progress. */
-  protected final Output output() {
-    return NovaKmsCommand.of(spec).output();
   }
 }

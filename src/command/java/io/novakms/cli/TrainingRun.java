@@ -1,6 +1,7 @@
 package io.novakms.cli;
 
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +30,9 @@ final class TrainingRun {
   static void main() {
     Shell process = Shell.ofProcess();
     for (String command : COMMANDS) {
+      InputStream in = new ByteArrayInputStream("value".getBytes(StandardCharsets.UTF_8));
       Shell shell =
-          new Shell(
-              new ByteArrayInputStream("value".getBytes(StandardCharsets.UTF_8)),
-              process.out(),
-              process.err(),
-              process.environment(),
-              Optional::empty);
+          new Shell(in, process.out(), process.err(), process.environment(), Optional::empty);
       int status = Main.run(shell, command.split(" "));
       if (status != 0) {
         System.exit(status);

@@ -11,12 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The program that a user names after {@code --}. A subcommand includes it as a picocli mixin. */
-public final class UserProgram {
+public final class UserProgram extends CommandPart {
   /** The status with which shells report a program that they can't start. */
   private static final int NOT_STARTED = 127;
 
@@ -27,9 +25,6 @@ public final class UserProgram {
   public static final List<String> PASSWORDS =
       List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD");
 
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec spec;
-
   @Parameters(paramLabel = "COMMAND", description = "After --: a program and its arguments.")
   private List<String> words = new ArrayList<>();
 
@@ -39,16 +34,16 @@ public final class UserProgram {
    * @throws ToolException if the program is not exactly what follows {@code --}
    */
   public Optional<String> name() {
-    List<String> typed = spec.commandLine().getParseResult().originalArgs();
+    List<String> typed = spec().commandLine().getParseResult().originalArgs();
     int separator = typed.indexOf("--");
     if (words.size() != (separator < 0 ? 0 : typed.size() - separator - 1)) {
       throw new ToolException(
-          "Put -- before the command: " + spec.qualifiedName() + " [OPTIONS] -- COMMAND...");
+          "Put -- before the command: " + spec().qualifiedName() + " [OPTIONS] -- COMMAND...");
     }
     if (separator >= 0 && words.isEmpty()) {
       throw new ToolException("A command must follow --");
     }
-    if (separator >= 0 && NovaKmsCommand.of(spec).output().isJson()) {
+    if (separator >= 0 && output().isJson()) {
       throw new ToolException("A command gets the standard streams, so leave out --json");
     }
     return words.stream().findFirst();
@@ -62,13 +57,13 @@ public final class UserProgram {
    * @param afterStop runs after the program has stopped, if this process exits meanwhile
    */
   public int run(Map<String, String> variables, Optional<Duration> killAfter, Runnable afterStop) {
-    NovaKmsCommand root = NovaKmsCommand.of(spec);
+
     ProcessBuilder program = new ProcessBuilder(words);
     CallerEnvironment.restore(program.environment());
     PASSWORDS.forEach(program.environment()::remove);
     program.environment().putAll(variables);
     try {
-      return new SignalRelay(root.shell(), killAfter).run(program, afterStop);
+      return new SignalRelay(shell(), killAfter).run(program, afterStop);
     } catch (IOException e) {
       if (TOO_LARGE.matcher(String.valueOf(e.getMessage())).find()) {
         throw new ToolException(
@@ -127,9 +122,7 @@ public final class UserProgram {
             .map(batchFile -> ". On Windows, write " + batchFile)
             .findFirst()
             .orElse("");
-    NovaKmsCommand.of(spec)
-        .output()
-        .progress(name + " can't be started. Check its name and permissions" + remedy);
+    progress(name + " can't be started. Check its name and permissions" + remedy);
     return NOT_STARTED;
   }
 }

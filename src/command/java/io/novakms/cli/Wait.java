@@ -62,13 +62,23 @@ public final class Wait {
       shown = obstacle;
       shownAt = elapsed;
     }
-    try {
-      TimeUnit.NANOSECONDS.sleep(Math.min(pauseNanos, left));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandException(ExitCode.UNAVAILABLE, "The command was interrupted");
-    }
+    sleep(Duration.ofNanos(Math.min(pauseNanos, left)));
     pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
     return true;
+  }
+
+  /** Waits between two attempts. An interrupt ends the command. */
+  public static void sleep(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  /** Restores the thread's interrupt, and returns the failure that ends the command. */
+  public static CommandException interrupted() {
+    Thread.currentThread().interrupt();
+    return CommandException.unavailable("The command was interrupted");
   }
 }

@@ -1,22 +1,19 @@
 package io.novakms.cli;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.Optional;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options that load a person's wallet. A subcommand includes them as a picocli mixin. */
-public final class WalletOptions {
+public final class WalletOptions extends CommandPart {
   /** The environment variable that may hold the password of the key file. */
   static final String PASSWORD_VARIABLE = "KMS_OWNER_PASSWORD";
-
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec command;
 
   @Option(
       names = "--key",
@@ -37,7 +34,7 @@ public final class WalletOptions {
 
   /** Returns the key file that the option or the environment names. */
   public Optional<Path> file() {
-    return typedFile().or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_KEY_FILE"));
+    return typedFile().or(() -> shell().path("NOVA_KMS_KEY_FILE"));
   }
 
   /** Returns the value of {@code --key}, whatever the environment names. */
@@ -56,24 +53,13 @@ public final class WalletOptions {
    * @throws ToolException if no key file is named, or it can't be opened
    */
   public WalletKey load() {
-    Path path =
-        file()
-            .orElseThrow(
-                () -> new ToolException("A wallet is required. Name its key file with --key FILE"));
-    return new OwnerKeyFile(path, CryptoProviders.available()).read(this::password);
-  }
-
-  /** Returns the password of the key file. */
-  char[] password() {
-    return password(PASSWORD_VARIABLE);
+    require(file().isPresent(), "A wallet is required. Name its key file with --key FILE");
+    return new OwnerKeyFile(file().get(), CryptoProviders.available())
+        .read(() -> password(PASSWORD_VARIABLE));
   }
 
   /** Returns the password in {@code --password-file}, else in {@code variable}, else asks. */
   public char[] password(String variable) {
-    return NovaKmsCommand.of(command).input().password(passwordFile(), variable);
-  }
-
-  private Shell shell() {
-    return NovaKmsCommand.of(command).shell();
+    return input().password(passwordFile(), variable);
   }
 }

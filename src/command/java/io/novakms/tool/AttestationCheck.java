@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
@@ -9,9 +11,9 @@ import io.novakms.crypto.Eip191;
 import io.novakms.model.Wallet;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Optional;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Has a node prove which image runs in its enclave, and that its keys belong to that image. */
 public final class AttestationCheck {
@@ -44,6 +46,11 @@ public final class AttestationCheck {
   public AttestationCheck(AttestationVerifier verifier, SecureRandom random) {
     this.verifier = verifier;
     this.random = random;
+  }
+
+  /** Returns the verifier for the value of {@code --root}, which by default is AWS's root. */
+  public static AttestationVerifier verifier(Optional<String> root) {
+    return root.map(AttestationVerifier::new).orElseGet(AttestationVerifier::new);
   }
 
   /**
@@ -87,12 +94,8 @@ public final class AttestationCheck {
   private Optional<Response> fetch(NodeClient node, Wallet wallet) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    NodeClient.Content answer =
-        node.postForContent(
-            PATH,
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("nonce", Base64.getEncoder().encodeToString(nonce)));
+    ObjectNode request = JsonNodeFactory.instance.objectNode().put("nonce", nonce);
+    NodeClient.Content answer = node.postForContent(PATH, request);
     if (answer.status() == NOT_FOUND) {
       return Optional.empty();
     }
@@ -118,9 +121,7 @@ public final class AttestationCheck {
       throw new ToolException(
           "the node's proof does not answer this request; it may be an old one");
     }
-    if (!proven.wallet().equals(Optional.of(wallet))) {
-      throw new ToolException(OTHER_KEYS);
-    }
+    require(proven.wallet().equals(Optional.of(wallet)), OTHER_KEYS);
     return proven;
   }
 }

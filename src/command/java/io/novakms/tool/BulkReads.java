@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.stream.Gatherers;
 
 /**
  * Makes many reads of contracts for a tool, in the bundles that nodes use. A read that its bundle
@@ -36,8 +37,7 @@ final class BulkReads {
     // The size that fits depends on the kind of record, so it is learned anew for each list.
     BundledReads bundles = new BundledReads(rpc.provider());
     List<T> results = new ArrayList<>();
-    for (int from = 0; from < reads.size(); from += PAGE) {
-      List<ContractRead> page = reads.subList(from, Math.min(from + PAGE, reads.size()));
+    for (List<ContractRead> page : reads.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
       Map<ContractRead, RpcResponse> known = page.size() > 1 ? ask(rpc, bundles, page) : Map.of();
       for (ContractRead read : page) {
         RpcResponse response =

@@ -91,12 +91,11 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
     long seconds =
         Math.max(MIN_WATCH.toSeconds(), MAX_SILENCE.toSeconds() - Math.max(0, age.toSeconds()));
     progress.accept("Waiting up to " + seconds + " s for the chain's next block ...");
-    return blocks
-        .awaitNext(head, Duration.ofSeconds(seconds))
-        .map(
-            next ->
-                new ChainPace(id, next.isEmpty() ? Production.STEADY : Production.UNKNOWN, mean))
-        .orElse(new ChainPace(id, Production.STOPPED, Optional.empty()));
+    Optional<Block> next = blocks.awaitNext(head, Duration.ofSeconds(seconds));
+    if (next.isEmpty()) {
+      return new ChainPace(id, Production.STOPPED, Optional.empty());
+    }
+    return new ChainPace(id, next.get().isEmpty() ? Production.STEADY : Production.UNKNOWN, mean);
   }
 
   private static boolean areClose(Duration mean, Duration idle) {

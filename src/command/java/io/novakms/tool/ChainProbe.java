@@ -11,16 +11,9 @@ import java.util.Map;
  * Asks a provider whether its chain can hold the contracts. Only a definite answer counts as a
  * fault, because providers may refuse these calls.
  */
-public final class ChainProbe {
+public record ChainProbe(PatientRpc rpc) {
   /** PUSH0, PUSH0, RETURN (EIP-3855). Block headers do not show the upgrade on every chain. */
   private static final String USES_PUSH0 = "0x5f5ff3";
-
-  private final PatientRpc rpc;
-
-  /** Asks through {@code rpc}. */
-  public ChainProbe(PatientRpc rpc) {
-    this.rpc = rpc;
-  }
 
   /** Returns whether the chain rejects the instruction {@code PUSH0}, which the contracts use. */
   public boolean predatesShanghai() {

@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
 import io.novakms.config.TypedText;
@@ -150,11 +152,7 @@ public final class ClusterSettings {
    * @throws ToolException if {@code text} is not an address
    */
   public static Wallet typed(String text) {
-    try {
-      return TypedAddress.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(text + " is not an address: " + e.getMessage());
-    }
+    return parsed(text + " is not an address", () -> TypedAddress.parse(text));
   }
 
   private <T> T get(String name, Function<String, T> parser) {
@@ -162,11 +160,7 @@ public final class ClusterSettings {
     if (text == null || text.isBlank()) {
       throw new ToolException(name + " is needed: " + source);
     }
-    try {
-      return parser.apply(TypedText.unquoted(text));
-    } catch (IllegalArgumentException e) {
-      // The value is left out because a provider's URL often contains an API key.
-      throw new ToolException(name + " is invalid: " + e.getMessage());
-    }
+    // The value is left out because a provider's URL often contains an API key.
+    return parsed(name + " is invalid", () -> parser.apply(TypedText.unquoted(text)));
   }
 }

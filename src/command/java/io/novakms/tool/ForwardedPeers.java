@@ -79,6 +79,7 @@ final class ForwardedPeers implements PeerHttp {
 
   private synchronized CompletableFuture<Integer> localPort(
       String service, String namespace, int port) {
+
     List<String> command =
         List.of(
             kubectl,

@@ -5,6 +5,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Web3Chain;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
@@ -22,6 +23,9 @@ import java.util.concurrent.Executor;
 
 /** The machine of who runs a tool. */
 public final class Machine {
+  /** Accepts the URL of any node, because a tool may reach private addresses. */
+  public static final UrlPolicy ANY_URL = new UrlPolicy(false, true);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
   private static final int BATCH = 10;

@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
@@ -7,7 +9,6 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.wiring.World;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,7 +31,6 @@ public final class NodeClient {
   private static final Duration WHOLE = Duration.ofSeconds(30);
   private static final int MOST_BYTES = 2 << 20;
   private static final int OK = 200;
-  private static final UrlPolicy ANY = new UrlPolicy(false, true);
 
   private final URI base;
   private final Optional<Path> authorities;
@@ -70,11 +70,8 @@ public final class NodeClient {
   public NodeClient(URI base, Optional<Path> authorities) {
     this.authorities = authorities;
     this.world = Machine.world(authorities);
-    try {
-      this.base = ANY.check(base.toString());
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(base + " is not a valid node URL: " + e.getMessage());
-    }
+    this.base =
+        parsed(base + " is not a valid node URL", () -> Machine.ANY_URL.check(base.toString()));
   }
 
   /**
@@ -140,7 +137,7 @@ public final class NodeClient {
 
   private Content send(PeerHttp.Request request) {
     KmsConfig.Peers settings = new KmsConfig.Peers(WHOLE, true, authorities, CONNECT, WHOLE);
-    try (PeerHttp http = world.peers().open(settings, ANY)) {
+    try (PeerHttp http = world.peers().open(settings, Machine.ANY_URL)) {
       PeerHttp.Answer answer =
           world
               .scheduler()

@@ -23,7 +23,7 @@ import tools.jackson.databind.DeserializationFeature;
  * An account's private key in a file: encrypted as wallets and chain nodes keep it (Web3 Secret
  * Storage, version 3), or bare, in 64 hex digits. What is in it is never shown.
  */
-public final class OwnerKeyFile {
+public record OwnerKeyFile(Path path, CryptoProviders crypto) {
   /** As little as a password may have. */
   static final int LEAST_PASSWORD = 12;
 
@@ -36,15 +36,6 @@ public final class OwnerKeyFile {
   private static final int SCRYPT_R = 8;
 
   private static final Pattern BARE = Pattern.compile("(?:0[xX])?([0-9a-fA-F]{64})");
-
-  private final Path path;
-  private final CryptoProviders crypto;
-
-  /** The file at {@code path}. */
-  public OwnerKeyFile(Path path, CryptoProviders crypto) {
-    this.path = path;
-    this.crypto = crypto;
-  }
 
   /**
    * Makes a key, and the file, which only its owner may read where the file system knows owners.
@@ -59,16 +50,10 @@ public final class OwnerKeyFile {
     WalletKey key = WalletKey.generate(crypto);
     byte[] secret = InsecureSecretAccess.bytes(key);
     try {
+      ECKeyPair pair = ECKeyPair.create(new BigInteger(1, secret));
       WalletFile file =
           new ScryptMemory(SCRYPT_N, SCRYPT_R)
-              .spendOn(
-                  path,
-                  () ->
-                      Wallet.create(
-                          new String(password),
-                          ECKeyPair.create(new BigInteger(1, secret)),
-                          SCRYPT_N,
-                          SCRYPT_P));
+              .spendOn(path, () -> Wallet.create(new String(password), pair, SCRYPT_N, SCRYPT_P));
       ToolFiles.createForOwner(path, JsonMappers.DEFAULT.writeValueAsString(file) + "\n");
       return key;
     } catch (CipherException e) {

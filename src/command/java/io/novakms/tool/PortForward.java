@@ -33,9 +33,7 @@ final class PortForward implements AutoCloseable {
     }
     hook = new Thread(this::stop);
     Runtime.getRuntime().addShutdownHook(hook);
-    Thread reader = new Thread(this::readOutput, "nova-kms-port-forward");
-    reader.setDaemon(true);
-    reader.start();
+    Thread.ofPlatform().daemon().name("nova-kms-port-forward").start(this::readOutput);
   }
 
   /** Returns the port on 127.0.0.1, or fails with kubectl's last line. */

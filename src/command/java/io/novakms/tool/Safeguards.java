@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.config.Spelling;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedText;
@@ -162,13 +164,12 @@ public final class Safeguards {
   /** The variables of the environment, or of the file at {@code path}. */
   private record Source(Optional<Path> path, Map<String, String> values) {
     Optional<Pin> pin(String name) {
-      try {
-        return Optional.of(value(name))
-            .filter(text -> !text.isBlank() && !TypedText.isNone(text))
-            .map(text -> new Pin(TypedAddress.parse(text), path));
-      } catch (IllegalArgumentException e) {
-        throw new ToolException(name + " is invalid in " + this + ": " + e.getMessage());
+      String text = value(name);
+      if (text.isBlank() || TypedText.isNone(text)) {
+        return Optional.empty();
       }
+      Wallet key = parsed(name + " is invalid in " + this, () -> TypedAddress.parse(text));
+      return Optional.of(new Pin(key, path));
     }
 
     boolean isStrict() {

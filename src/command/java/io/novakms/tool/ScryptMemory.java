@@ -55,17 +55,11 @@ record ScryptMemory(int cost, int blockSize) {
 
   private ToolException missing(Path path) {
     long heap = mebibytes() + Math.max(OTHER_HEAP_MIB, mebibytes() / 4);
+    long whole = Runtime.getRuntime().maxMemory() / MIB;
     return new ToolException(
-        "The encryption of "
-            + path
-            + " needs "
-            + mebibytes()
-            + " MiB of free memory, but Java's whole heap has "
-            + Runtime.getRuntime().maxMemory() / MIB
-            + " MiB. Allow the process "
-            + (heap + NATIVE_MIB)
-            + " MiB, and give Java the option -Xmx"
-            + heap
-            + "m, which bin/nova-kms takes from NOVA_KMS_JAVA_OPTIONS");
+        ("The encryption of %s needs %s MiB of free memory, but Java's whole heap has %s MiB."
+                + " Allow the process %s MiB, and give Java the option -Xmx%sm, which bin/nova-kms"
+                + " takes from NOVA_KMS_JAVA_OPTIONS")
+            .formatted(path, mebibytes(), whole, heap + NATIVE_MIB, heap));
   }
 }

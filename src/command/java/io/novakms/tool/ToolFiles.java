@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.config.TextFile;
 import io.novakms.config.TextFile.EncodingException;
 import io.novakms.disk.DiskFault;
@@ -29,9 +31,7 @@ public final class ToolFiles {
   /** As {@link #readKey}, of a file that holds {@code what} in {@code mostBytes} at most. */
   public static byte[] read(Path path, long mostBytes, String what) {
     try {
-      if (Files.size(path) > mostBytes) {
-        throw new ToolException(path + " is too long for " + what);
-      }
+      require(Files.size(path) <= mostBytes, path + " is too long for " + what);
       return Files.readAllBytes(path);
     } catch (NoSuchFileException e) {
       throw new ToolException(path + " does not exist");

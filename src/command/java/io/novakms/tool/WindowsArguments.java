@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import static io.novakms.tool.Checks.require;
+
 import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -61,9 +63,7 @@ public final class WindowsArguments {
 
   private static String replacement(String name, UnaryOperator<String> variables) {
     String value = variables.apply(name);
-    if (value == null) {
-      throw new ToolException("An argument refers to " + name + ". Set that environment variable");
-    }
+    require(value != null, "An argument refers to " + name + ". Set that environment variable");
     return Matcher.quoteReplacement(value);
   }
 }

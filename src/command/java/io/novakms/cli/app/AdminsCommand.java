@@ -1,10 +1,12 @@
 package io.novakms.cli.app;
 
-import io.novakms.caller.CallException;
+import static io.novakms.caller.ClusterCaller.unlessAbsent;
+
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.cli.WalletOptions;
 import io.novakms.grant.AdminList;
@@ -16,7 +18,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,28 +68,28 @@ public final class AdminsCommand extends AppCommand {
       throw new ToolException(
           "Only the app can name its admins. Use an instance's --app-keys instead of --key");
     }
-    boolean hasOnlyWallet = keyDirectory().isEmpty() && wallet.file().isPresent();
+    boolean hasOnlyWallet = keys.directory().isEmpty() && wallet.file().isPresent();
     if (isChange || wallet.typedFile().isEmpty() && !hasOnlyWallet) {
       return super.run();
     }
-    try (ClusterNodes nodes = nodesForPerson()) {
+    try (ClusterNodes nodes = new ClusterNodes(cluster, cluster.pin())) {
       showToPerson(nodes.asPerson(wallet.load()));
     }
     return ExitCode.OK;
   }
 
   private void showToPerson(ClusterCaller nodes) {
-    Optional<ObjectNode> request = Optional.of(Output.object().put("admins", true));
-    JsonNode named = nodes.call("POST", "/apps/" + app + "/locks/list", request).path("admins");
+    ObjectNode request = Output.object().put("admins", true);
+    JsonNode named = nodes.post("/apps/" + app + "/locks/list", request).path("admins");
     if (named.isMissingNode()) {
       throw new ToolException(
           "A node of release 2.0.0 answered, which shows admins only to the app. Upgrade all"
               + " nodes, or use an instance's --app-keys");
     }
     show(
-        Optional.of(named)
-            .filter(list -> !list.isNull())
-            .map(list -> list.toString().getBytes(StandardCharsets.UTF_8)));
+        named.isNull()
+            ? Optional.empty()
+            : Optional.of(named.toString().getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override
@@ -110,64 +111,41 @@ public final class AdminsCommand extends AppCommand {
       unlessAbsent(() -> nodes.change(Change.ofApp("DELETE", DATA, body).once()));
     }
     String route = DATA + "?consistent=true&key=" + AdminList.KEY;
-    show(
-        unlessAbsent(() -> nodes.call("GET", route, Optional.empty()))
-            .map(found -> Base64.getDecoder().decode(found.required("value").asString(""))));
+    show(unlessAbsent(() -> nodes.get(route)).map(found -> Json.bytes(found, "value")));
   }
 
   /** The keys decide which app is changed, and they may come from the environment. */
   private void requireKeysOfTheApp(ClusterCaller nodes) {
     String route = DATA + "?limit=1&prefix=" + AdminList.KEY;
-    String actual = nodes.call("GET", route, Optional.empty()).path("app_id").asString("");
+    String actual = nodes.get(route).path("app_id").asString("");
     if (!actual.equals(app.toString())) {
       throw new ToolException(
-          "The keys belong to app "
-              + actual
-              + ", not to app "
-              + app
-              + ". Check --app-keys. Nothing was changed");
+          "The keys belong to app %s, not to app %s. Check --app-keys. Nothing was changed"
+              .formatted(actual, app));
     }
   }
 
   private void show(Optional<byte[]> stored) {
     ObjectNode result = Output.object().put("app_id", app.value());
     if (stored.isEmpty()) {
-      output()
-          .result(
-              result.putNull("admins"),
-              () ->
-                  output()
-                      .line("App " + app + " has named no admins, so its owner sets its secrets."));
+      String text = "App " + app + " has named no admins, so its owner sets its secrets.";
+      output().result(result.putNull("admins"), text);
       return;
     }
     Optional<Set<Wallet>> named = AdminList.parse(stored.get());
     if (named.isEmpty()) {
-      output()
-          .progress(
-              "WARNING: "
-                  + AdminList.KEY
-                  + " is not a JSON array of addresses. Name the admins again.");
+      progress(
+          "WARNING: "
+              + AdminList.KEY
+              + " is not a JSON array of addresses. Name the admins again.");
     }
     ArrayNode list = result.putArray("admins");
     named.orElse(Set.of()).forEach(wallet -> list.add(wallet.address()));
-    output()
-        .progress(
-            (list.isEmpty() ? "No wallet" : "Only these wallets")
-                + " may set the secrets of app "
-                + app
-                + ".");
-    output().result(result, () -> list.forEach(wallet -> output().line(wallet.asString(""))));
-  }
-
-  private static Optional<JsonNode> unlessAbsent(Supplier<JsonNode> request) {
-    try {
-      return Optional.of(request.get());
-    } catch (CallException e) {
-      // Any server can send a 404. Only the node's seal proves that there is no value.
-      if (e.status() == 404 && !e.sealed().isMissingNode()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    progress(
+        (list.isEmpty() ? "No wallet" : "Only these wallets")
+            + " may set the secrets of app "
+            + app
+            + ".");
+    output().result(result, Json.texts(list));
   }
 }

@@ -14,7 +14,6 @@ import picocli.CommandLine.Option;
       "Print the names with which age and SOPS encrypt files under an app's keys.",
       "Neither is a secret or a public key. Both mean the app in NOVA_KMS_APP_KEYS."
     },
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {AgeCommand.Recipient.class, AgeCommand.Identity.class, AgePluginCommand.class},
     footer = {
       "  nova-kms age recipient",
@@ -46,7 +45,7 @@ public final class AgeCommand {
     protected ExitCode run() {
       String recipient =
           new AgeRecipient(erasableKey.map(ErasableKey::new), isPostQuantum).encode();
-      output().result(Output.object().put("recipient", recipient), () -> output().line(recipient));
+      output().result(Output.object().put("recipient", recipient), recipient);
       return ExitCode.OK;
     }
   }
@@ -58,7 +57,7 @@ public final class AgeCommand {
   static final class Identity extends Subcommand {
     @Override
     protected ExitCode run() {
-      output().result(Output.object().put("identity", IDENTITY), () -> output().line(IDENTITY));
+      output().result(Output.object().put("identity", IDENTITY), IDENTITY);
       return ExitCode.OK;
     }
   }

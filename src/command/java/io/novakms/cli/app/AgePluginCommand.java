@@ -201,7 +201,7 @@ final class AgePluginCommand extends AppCommand {
     for (WrappedKey key : keys) {
       try {
         Optional<byte[]> fileKey =
-            cipher.decrypt(key.ciphertext(), ASSOCIATED_DATA, key.erasable());
+            cipher.decrypt(key.ciphertext(), ASSOCIATED_DATA, key.erasable(), Optional.empty());
         if (fileKey.isPresent()) {
           age.send("file-key " + file, fileKey.get());
           return;

@@ -6,6 +6,7 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CiphertextHeader;
@@ -15,7 +16,6 @@ import io.novakms.policy.Policy;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -46,13 +46,11 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
     }
   }
 
-  /** Decrypts bytes that have a valid header. Returns nothing if they are not authentic. */
-  Optional<byte[]> decrypt(
-      byte[] ciphertext, String associatedData, Optional<ErasableKey> erasable) {
-    return decrypt(ciphertext, associatedData, erasable, Optional.empty());
-  }
-
-  /** As above, with a batch's result for the ciphertext's {@link #derivation} if there is one. */
+  /**
+   * Decrypts bytes that have a valid header. Returns nothing if they are not authentic.
+   *
+   * @param fetched a batch's result for the ciphertext's {@link #derivation}, if there is one
+   */
   Optional<byte[]> decrypt(
       byte[] ciphertext,
       String associatedData,
@@ -85,7 +83,7 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
   private JsonNode derive(CiphertextHeader header) {
     JsonNode derived;
     try {
-      derived = nodes.call("POST", "/kms/derive", Optional.of(derivation(header)));
+      derived = nodes.post("/kms/derive", derivation(header));
     } catch (CallException e) {
       if (!e.code().equals("unknown_generation")) {
         throw e;
@@ -93,14 +91,12 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
       throw new CommandException(
           ExitCode.of(e),
           e.code(),
-          "The ciphertext needs generation "
-              + header.generation()
-              + ", so it may be damaged or from another cluster. "
-              + e.getMessage());
+          "The ciphertext needs generation %s, so it may be damaged or from another cluster. %s"
+              .formatted(header.generation(), e.getMessage()));
     }
     if (!fits(derived, header)) {
-      throw new CommandException(
-          ExitCode.REFUSED, "A node ignored the policy or the generation. Upgrade the nodes");
+      throw CommandException.refused(
+          "A node ignored the policy or the generation. Upgrade the nodes");
     }
     return derived;
   }
@@ -112,7 +108,7 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
   }
 
   private byte[] key(JsonNode derived, Optional<ErasableKey> erasable) {
-    byte[] key = Base64.getDecoder().decode(derived.required("key").asString(""));
+    byte[] key = Json.bytes(derived, "key");
     return erasable
         .map(stored -> stored.seed(nodes))
         .map(seed -> ByteBuffer.allocate(key.length + seed.length).put(key).put(seed).array())

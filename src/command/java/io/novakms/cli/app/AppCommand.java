@@ -1,19 +1,19 @@
 package io.novakms.cli.app;
 
+import static io.novakms.tool.Checks.parsed;
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.caller.RuntimeAttestation;
 import io.novakms.cli.AppKeysOption;
 import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
-import io.novakms.cli.PinOption;
+import io.novakms.cli.PinnedClusterOptions;
 import io.novakms.cli.Subcommand;
 import io.novakms.model.Wallet;
-import io.novakms.peer.UrlPolicy;
-import io.novakms.tool.ToolException;
+import io.novakms.tool.Machine;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
@@ -26,9 +26,8 @@ abstract class AppCommand extends Subcommand {
   /** More than a node accepts by default, so that the node's own limit decides. */
   static final int MAX_INPUT_BYTES = 16 << 20;
 
-  @Mixin private ClusterOptions cluster;
-  @Mixin private PinOption pin;
-  @Mixin private AppKeysOption keys;
+  @Mixin PinnedClusterOptions cluster;
+  @Mixin AppKeysOption keys;
 
   @Option(
       names = "--capsule",
@@ -36,7 +35,7 @@ abstract class AppCommand extends Subcommand {
       description =
           "The instance's Capsule API, for keys whose policy has callers.attested."
               + " Default: NOVA_KMS_CLIENT_CAPSULE_URL.")
-  private URI capsule;
+  private Optional<URI> capsule;
 
   /** Does the work. A failure is an exception. */
   abstract void run(ClusterCaller nodes);
@@ -63,50 +62,28 @@ abstract class AppCommand extends Subcommand {
     CallerKeys caller = own.keys();
     Optional<Wallet> clusterKey =
         own.grant()
-            .map(grant -> pin.ofHolder(cluster, grant))
-            .orElseGet(() -> removesAccess() ? pin.of(cluster) : pin.ofApp(cluster));
+            .map(cluster::pinOfHolder)
+            .orElseGet(removesAccess() ? cluster::pin : cluster::pinOfApp);
     try (ClusterNodes nodes = new ClusterNodes(cluster, clusterKey)) {
       if (requiresChannel()) {
         nodes.requireChannels();
       }
+      ClusterCaller app = nodes.asApp(caller, UnaryOperator.identity());
       run(
-          nodes
-              .asApp(caller, UnaryOperator.identity())
-              .attesting(
-                  () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
+          app.attesting(
+              () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
     }
-  }
-
-  /** Returns the directory of the instance's keys, if the option or the environment names one. */
-  final Optional<Path> keyDirectory() {
-    return keys.directory();
-  }
-
-  /** Finds the nodes for a person's calls. The caller closes the result. */
-  final ClusterNodes nodesForPerson() {
-    return new ClusterNodes(cluster, pin.of(cluster));
-  }
-
-  final ClusterOptions cluster() {
-    return cluster;
   }
 
   private URI capsule() {
-    String url =
-        Optional.ofNullable(capsule)
-            .map(URI::toString)
-            .or(() -> shell().variable("NOVA_KMS_CLIENT_CAPSULE_URL"))
-            .orElseThrow(
-                () ->
-                    new ToolException(
-                        "The key's policy admits only attested callers. Name the instance's"
-                            + " Capsule API with --capsule URL, or use the environment that"
-                            + " nova-kms dev prints"));
-    try {
-      return new UrlPolicy(false, true).check(url.strip());
-    } catch (IllegalArgumentException e) {
-      throw new ToolException("The URL of the Capsule API is invalid: " + e.getMessage());
-    }
+    Optional<String> url =
+        capsule.map(URI::toString).or(() -> shell().variable("NOVA_KMS_CLIENT_CAPSULE_URL"));
+    require(
+        url.isPresent(),
+        "The key's policy admits only attested callers. Name the instance's Capsule API with"
+            + " --capsule URL, or use the environment that nova-kms dev prints");
+    return parsed(
+        "The URL of the Capsule API is invalid", () -> Machine.ANY_URL.check(url.get().strip()));
   }
 
   /** Returns a node's response without the field that only binds it to its request. */

@@ -8,6 +8,7 @@ import io.novakms.config.TextFile;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.MasterSecret;
 import java.util.Base64;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -45,7 +46,7 @@ public final class DecryptCommand extends CipherCommand {
             + " another app or cluster";
     byte[] value =
         cipher(nodes)
-            .decrypt(ciphertext, associatedData, erasableKey())
+            .decrypt(ciphertext, associatedData, erasableKey(), Optional.empty())
             .orElseThrow(() -> invalid(mismatch));
     output().result(Output.object().put("value", value), () -> output().bytes(value));
   }

@@ -1,11 +1,10 @@
 package io.novakms.cli.app;
 
 import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.cli.keys.GenerationOption;
 import io.novakms.model.Hex;
-import java.util.Base64;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,11 +35,11 @@ public final class DeriveCommand extends AppCommand {
 
   @Override
   void run(ClusterCaller nodes) {
-    GenerationOption.Choice generation = generationOption.in(shell());
+    GenerationOption.Choice generation = generationOption.choice();
     ObjectNode body = Output.object().put("path", path).put("context", context);
     generation.addTo(body.put("length", length));
-    JsonNode derived = generation.checked(nodes.call("POST", "/kms/derive", Optional.of(body)));
-    String hex = Hex.encode(Base64.getDecoder().decode(derived.required("key").asString("")));
-    output().result(shown(derived), () -> output().line(hex));
+    JsonNode derived = generation.checked(nodes.post("/kms/derive", body));
+    String hex = Hex.encode(Json.bytes(derived, "key"));
+    output().result(shown(derived), hex);
   }
 }

@@ -23,9 +23,9 @@ public final class EncryptCommand extends CipherCommand {
     empty.check(value.length == 0);
     byte[] ciphertext = cipher(nodes).encrypt(value, associatedData, erasableKey());
     if (nodes.isDevelopment()) {
-      output().progress(AppCipher.DEVELOPMENT_WARNING);
+      progress(AppCipher.DEVELOPMENT_WARNING);
     }
     String text = Base64.getEncoder().encodeToString(ciphertext);
-    output().result(Output.object().put("ciphertext", text), () -> output().line(text));
+    output().result(Output.object().put("ciphertext", text), text);
   }
 }

@@ -1,21 +1,20 @@
 package io.novakms.cli.app;
 
+import static io.novakms.caller.ClusterCaller.unlessAbsent;
 import static io.novakms.model.ErasableKeys.PREFIX;
+import static io.novakms.tool.Checks.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.model.ErasableKeys;
 import io.novakms.store.DataRecord;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 
 /** The name of a stored random seed, without which its ciphertexts can't be decrypted. */
 record ErasableKey(String name) {
@@ -31,9 +30,7 @@ record ErasableKey(String name) {
 
   static ErasableKey decode(byte[] utf8) {
     String name = new String(utf8, UTF_8);
-    if (!Arrays.equals(name.getBytes(UTF_8), utf8)) {
-      throw new ToolException("An erasable key's name must be UTF-8");
-    }
+    require(Arrays.equals(name.getBytes(UTF_8), utf8), "An erasable key's name must be UTF-8");
     return new ErasableKey(name);
   }
 
@@ -44,18 +41,12 @@ record ErasableKey(String name) {
    */
   byte[] seed(ClusterCaller nodes) {
     String route = "/kms/data?consistent=true&key=" + URLEncoder.encode(PREFIX + name, UTF_8);
-    JsonNode found;
-    try {
-      found = nodes.call("GET", route, Optional.empty());
-    } catch (CallException e) {
-      throw ExitCode.of(e) == ExitCode.NOT_FOUND
-          ? failure(
-              ExitCode.NOT_FOUND,
-              "key_missing",
-              "does not exist in this app. Check the name, or restore a lost key from a backup")
-          : e;
-    }
-    byte[] stored = Base64.getDecoder().decode(found.required("value").asString(""));
+    String missing =
+        "does not exist in this app. Check the name, or restore a lost key from a backup";
+    byte[] stored =
+        unlessAbsent(() -> nodes.get(route))
+            .map(found -> Json.bytes(found, "value"))
+            .orElseThrow(() -> failure(ExitCode.NOT_FOUND, "key_missing", missing));
     if (ErasableKeys.isErased(stored)) {
       throw failure(ExitCode.REFUSED, "key_erased", "was erased");
     }

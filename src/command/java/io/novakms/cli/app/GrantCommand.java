@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "grant",
     description = "Let a job or another app use some of an app's rights, for a time.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {GrantIssueCommand.class, GrantShowCommand.class, GrantRevokeCommand.class},
     footer = "  nova-kms grant show report/grant.json")
 public final class GrantCommand {}

@@ -1,17 +1,11 @@
 package io.novakms.cli.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Instance;
-import io.novakms.registry.rpc.JsonRpc;
-import io.novakms.registry.tx.PatientRpc;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,10 +62,10 @@ final class GrantIssueCommand extends AppCommand {
     ObjectNode holder = request.putObject("holder");
     holder.put("wallet", to.wallet().address()).put("tee_pubkey", to.key().hex());
     appOf(to.wallet()).ifPresent(app -> holder.put("app_id", app.value()));
-    ObjectNode grant = shown(nodes.call("POST", "/kms/grants/issue", Optional.of(request)));
+    ObjectNode grant = shown(nodes.post("/kms/grants/issue", request));
     grant.put("token", nodes.keys().signedGrant(grant.required("unsigned_token").asString("")));
     grant.remove("unsigned_token");
-    output().result(grant, () -> output().bytes((grant.toPrettyString() + "\n").getBytes(UTF_8)));
+    output().result(grant, () -> output().verbatim(grant.toPrettyString() + "\n"));
   }
 
   private long seconds() {
@@ -83,12 +77,6 @@ final class GrantIssueCommand extends AppCommand {
 
   /** A removed instance counts too, so that the node refuses keys that may have leaked. */
   private Optional<AppId> appOf(Wallet holder) {
-    ClusterSettings settings = cluster().settings();
-    try (JsonRpc provider = cluster().provider()) {
-      return new OwnedContracts(
-              new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry())
-          .instance(holder)
-          .map(Instance::appId);
-    }
+    return cluster.readContracts(contracts -> contracts.instance(holder)).map(Instance::appId);
   }
 }

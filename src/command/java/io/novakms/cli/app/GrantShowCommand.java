@@ -8,6 +8,8 @@ import io.novakms.grant.Right;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -23,26 +25,24 @@ final class GrantShowCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     GrantFile grant = GrantFile.read(Files.isDirectory(file) ? file.resolve("grant.json") : file);
-    output().result(grant.json(), () -> explain(grant.terms()));
+    output().result(grant.json(), explanation(grant.terms()));
     return ExitCode.OK;
   }
 
-  private void explain(Grant grant) {
-    String holder = grant.holder().wallet().address();
-    output()
-        .line(
-            "The grant '%s' lets the keys of %s act for app %s. They may:"
-                .formatted(grant.name(), holder, grant.app()));
-    grant.rights().all().forEach(right -> output().line("  - " + words(right)));
+  private static List<String> explanation(Grant grant) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "The grant '%s' lets the keys of %s act for app %s. They may:"
+            .formatted(grant.name(), grant.holder().wallet().address(), grant.app()));
+    grant.rights().all().forEach(right -> lines.add("  - " + words(right)));
     String ends = grant.expiresAt().isAfter(Instant.now()) ? "It ends at " : "It expired at ";
-    output().line(ends + grant.expiresAt() + ".");
-    output()
-        .line(
-            "It also ends if it is revoked, or if the registry no longer accepts its issuer "
-                + grant.issuer()
-                + grant.holder().app().map(app -> ", or its holder in app " + app).orElse("")
-                + ".");
-    output().line("This is what the file says. The audit event grant.issue has the true terms.");
+    lines.add(ends + grant.expiresAt() + ".");
+    String holder = grant.holder().app().map(app -> ", or its holder in app " + app).orElse("");
+    lines.add(
+        "It also ends if it is revoked, or if the registry no longer accepts its issuer %s%s."
+            .formatted(grant.issuer(), holder));
+    lines.add("This is what the file says. The audit event grant.issue has the true terms.");
+    return lines;
   }
 
   private static String words(Right right) {

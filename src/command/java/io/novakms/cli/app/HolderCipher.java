@@ -6,13 +6,13 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.ClientCiphertexts;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Hex;
 import io.novakms.policy.Policy;
-import java.util.Base64;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,14 +23,14 @@ record HolderCipher(ClusterCaller nodes, Optional<Policy> policy, Optional<Erasa
   byte[] encrypt(byte[] plaintext, byte[] associatedData, byte[] nonce) {
     JsonNode response = ask(Output.object().put("nonce", Hex.encode(nonce)));
     if (!response.path("nonce").asString("").equals(Hex.encode(nonce))) {
-      throw new CommandException(ExitCode.UNAVAILABLE, "The node's key is for another message");
+      throw CommandException.unavailable("The node's key is for another message");
     }
     CiphertextHeader header =
         new CiphertextHeader(
             response.required("generation").asInt(0),
             erasable.isPresent(),
             Hex.decode(response.required("salt").asString("")));
-    return ciphertexts().seal(key(response), header, plaintext, associatedData);
+    return ciphertexts().seal(Json.bytes(response, "key"), header, plaintext, associatedData);
   }
 
   Optional<byte[]> decrypt(byte[] ciphertext, String associatedData) {
@@ -41,14 +41,15 @@ record HolderCipher(ClusterCaller nodes, Optional<Policy> policy, Optional<Erasa
     }
     ObjectNode request = Output.object().put("salt", Hex.encode(header.salt()));
     JsonNode response = ask(request.put("generation", header.generation()));
-    return ciphertexts().open(key(response), header, ciphertext, associatedData.getBytes(UTF_8));
+    return ciphertexts()
+        .open(Json.bytes(response, "key"), header, ciphertext, associatedData.getBytes(UTF_8));
   }
 
   private JsonNode ask(ObjectNode request) {
     erasable.ifPresent(key -> request.put("erasable_key", key.name()));
     policy.ifPresent(callers -> request.set("policy", callers.json()));
     try {
-      return nodes.call("POST", "/kms/message-key", Optional.of(request));
+      return nodes.post("/kms/message-key", request);
     } catch (CallException e) {
       // These end a command as they do for an instance, so that age tries its other stanzas.
       throw switch (e.sealed().path("code").asString("")) {
@@ -57,10 +58,6 @@ record HolderCipher(ClusterCaller nodes, Optional<Policy> policy, Optional<Erasa
         default -> e;
       };
     }
-  }
-
-  private static byte[] key(JsonNode response) {
-    return Base64.getDecoder().decode(response.required("key").asString(""));
   }
 
   private static ClientCiphertexts ciphertexts() {

@@ -3,7 +3,7 @@ package io.novakms.cli.app;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.model.SecretName;
@@ -25,7 +25,6 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "kv",
     description = "Read and write an app's values with its keys, for development.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       KvCommand.Get.class,
       KvCommand.Put.class,
@@ -60,9 +59,8 @@ public final class KvCommand {
 
     @Override
     void run(ClusterCaller nodes) {
-      JsonNode found =
-          nodes.call("GET", DATA + "?key=" + encoded(key) + read.query(), Optional.empty());
-      byte[] value = Base64.getDecoder().decode(found.required("value").asString(""));
+      JsonNode found = nodes.get(DATA + "?key=" + encoded(key) + read.query());
+      byte[] value = Json.bytes(found, "value");
       if (key.startsWith(SecretName.KEY_PREFIX)
           && CiphertextHeader.isSecretWithPolicy(value)
           && !acceptsCiphertext) {
@@ -101,7 +99,7 @@ public final class KvCommand {
         names = "--if-version",
         paramLabel = "VERSION",
         description = "Write only if the value has this version.")
-    private String ifVersion;
+    private Optional<String> ifVersion;
 
     @Override
     void run(ClusterCaller nodes) {
@@ -112,9 +110,7 @@ public final class KvCommand {
       if (ifAbsent) {
         body.put("if_absent", true);
       }
-      if (ifVersion != null) {
-        body.put("if_version", ifVersion);
-      }
+      ifVersion.ifPresent(version -> body.put("if_version", version));
       output().result(write(nodes, "PUT", body));
     }
   }
@@ -131,14 +127,12 @@ public final class KvCommand {
         names = "--if-version",
         paramLabel = "VERSION",
         description = "Delete only if the value has this version. Otherwise exit with 1.")
-    private String ifVersion;
+    private Optional<String> ifVersion;
 
     @Override
     void run(ClusterCaller nodes) {
       ObjectNode body = Output.object().put("key", key);
-      if (ifVersion != null) {
-        body.put("if_version", ifVersion);
-      }
+      ifVersion.ifPresent(version -> body.put("if_version", version));
       output().result(write(nodes, "DELETE", body));
     }
   }
@@ -174,11 +168,9 @@ public final class KvCommand {
       String after = "";
       do {
         String query = "?limit=" + PAGE_SIZE + "&prefix=" + encoded(prefix) + read.query();
-        JsonNode page =
-            nodes.call("GET", DATA + query + "&after=" + encoded(after), Optional.empty());
+        JsonNode page = nodes.get(DATA + query + "&after=" + encoded(after));
         if (read.consistent().orElse(false) && !page.path("fresh").asBoolean(false)) {
-          throw new CommandException(
-              ExitCode.REFUSED,
+          throw CommandException.refused(
               "The node did not confirm the list. --consistent needs nodes of release 2.0.0 or later");
         }
         // A native node ignores the query and returns all keys.
@@ -190,7 +182,7 @@ public final class KvCommand {
         CommandException.requireCompleteList(isComplete);
       }
       result.put("complete", isComplete);
-      output().result(result, () -> keys.forEach(key -> output().line(key.asString(""))));
+      output().result(result, Json.texts(keys));
     }
 
     private boolean matches(JsonNode key) {

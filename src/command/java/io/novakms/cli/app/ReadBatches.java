@@ -63,7 +63,7 @@ final class ReadBatches {
     ObjectNode batch = Output.object();
     batch.putArray("operations").addAll(operations);
     try {
-      return nodes.call("POST", "/kms/batch", Optional.of(batch)).path("results");
+      return nodes.post("/kms/batch", batch).path("results");
     } catch (CallException e) {
       if (e.status() == 429) {
         throw e;

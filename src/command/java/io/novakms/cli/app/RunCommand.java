@@ -101,7 +101,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
     ClusterCaller nodes = waitSeconds == 0 ? cluster : cluster.within(wait::left);
     nodes.startAtRandomNode();
     Map<SecretName, byte[]> found =
-        new SecretReader(nodes, policy, read, output()::progress)
+        new SecretReader(nodes, policy, read, this::progress)
             .read(variables.stream().map(SecretVariable::secret).distinct().toList());
     Set<String> missing = new LinkedHashSet<>();
     for (SecretVariable variable : variables) {

@@ -1,10 +1,11 @@
 package io.novakms.cli.app;
 
+import static io.novakms.caller.ClusterCaller.unlessAbsent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
-import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.cli.SideBySide;
 import io.novakms.crypto.CiphertextHeader;
@@ -13,13 +14,13 @@ import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /** Reads an app's secrets as one of its instances. */
@@ -60,18 +61,12 @@ final class SecretReader {
     List<SecretName> present = names.stream().filter(values::containsKey).toList();
     present.forEach(name -> requireForm(name, values.get(name)));
     if (policy.isPresent()) {
+      Function<SecretName, CiphertextHeader> header =
+          name -> CiphertextHeader.of(values.get(name)).orElseThrow();
       Map<SecretName, JsonNode> keys =
-          batches.send(
-              present,
-              name ->
-                  cipher
-                      .derivation(CiphertextHeader.of(values.get(name)).orElseThrow())
-                      .put("op", "derive"));
+          batches.send(present, name -> cipher.derivation(header.apply(name)).put("op", "derive"));
       SideBySide.forEach(
-          present,
-          name ->
-              values.put(
-                  name, decrypt(name, values.get(name), Optional.ofNullable(keys.get(name)))));
+          present, name -> values.put(name, decrypt(name, values.get(name), keys.get(name))));
     }
     batches
         .failure()
@@ -88,32 +83,24 @@ final class SecretReader {
             .filter(name -> results.containsKey(name) && !isFinal(results.get(name)))
             .toList();
     results.putAll(batches.send(copies, name -> options.entry(name.key()).put("consistent", true)));
-    SideBySide.forEach(
+    List<SecretName> open =
         names.stream()
             .filter(name -> !results.containsKey(name) || !isFinal(results.get(name)))
-            .toList(),
-        name -> results.put(name, single(name, Optional.ofNullable(results.get(name)))));
+            .toList();
+    SideBySide.forEach(open, name -> results.put(name, single(name, results.get(name))));
 
     Map<SecretName, byte[]> values = new ConcurrentHashMap<>();
-    results.forEach(
-        (name, result) -> {
-          if (!ReadBatches.isAbsence(result)) {
-            values.put(name, Base64.getDecoder().decode(result.required("value").asString("")));
-          }
-        });
+    results.values().removeIf(ReadBatches::isAbsence);
+    results.forEach((name, result) -> values.put(name, Json.bytes(result, "value")));
     return values;
   }
 
-  /** Returns a result like that of a batch, from single requests. */
-  private JsonNode single(SecretName name, Optional<JsonNode> copy) {
-    try {
-      return current(name, copy);
-    } catch (CallException e) {
-      if (ExitCode.of(e) == ExitCode.NOT_FOUND) {
-        return Output.object().put("status", e.status());
-      }
-      throw e;
-    }
+  /**
+   * Returns a result like that of a batch, from single requests and any {@code copy} of a batch.
+   */
+  private JsonNode single(SecretName name, JsonNode copy) {
+    return unlessAbsent(() -> current(name, Optional.ofNullable(copy)))
+        .orElseGet(() -> Output.object().put("status", 404));
   }
 
   /**
@@ -129,13 +116,12 @@ final class SecretReader {
 
   private JsonNode current(SecretName name, Optional<JsonNode> copy) {
     String route = "/kms/data?key=" + URLEncoder.encode(name.key(), UTF_8);
-    JsonNode found =
-        copy.orElseGet(() -> nodes.call("GET", route + options.query(), Optional.empty()));
+    JsonNode found = copy.orElseGet(() -> nodes.get(route + options.query()));
     if (isFinal(found)) {
       return found;
     }
     try {
-      return nodes.call("GET", route + "&consistent=true", Optional.empty());
+      return nodes.get(route + "&consistent=true");
     } catch (CallException e) {
       String cause = whyUnconfirmed(e).orElseThrow(() -> e);
       if (!takesOwnCopy.getAndSet(true)) {
@@ -166,9 +152,9 @@ final class SecretReader {
     }
   }
 
-  private byte[] decrypt(SecretName name, byte[] stored, Optional<JsonNode> key) {
+  private byte[] decrypt(SecretName name, byte[] stored, JsonNode fetchedKey) {
     return cipher
-        .decrypt(stored, name.key(), Optional.empty(), key)
+        .decrypt(stored, name.key(), Optional.empty(), Optional.ofNullable(fetchedKey))
         .orElseThrow(() -> otherPolicy(name));
   }
 

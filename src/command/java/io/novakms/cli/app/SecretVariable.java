@@ -1,5 +1,6 @@
 package io.novakms.cli.app;
 
+import static io.novakms.tool.Checks.parsed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.model.SecretName;
@@ -30,11 +31,9 @@ record SecretVariable(String name, SecretName secret) {
           "--secret: a variable's name must consist of A-Z, a-z, 0-9 and '_', and must not begin"
               + " with a digit. To name the variable, write --secret API_KEY=openai.key");
     }
-    try {
-      return new SecretVariable(name, new SecretName(parts[parts.length - 1].strip()));
-    } catch (IllegalArgumentException e) {
-      throw new ToolException("--secret takes a name, and not a value: " + e.getMessage());
-    }
+    String secret = parts[parts.length - 1].strip();
+    return new SecretVariable(
+        name, parsed("--secret takes a name, and not a value", () -> new SecretName(secret)));
   }
 
   /**
@@ -56,16 +55,12 @@ record SecretVariable(String name, SecretName secret) {
       throw unfit("it has more than " + room + " bytes. Read it with a client instead");
     }
     boolean isAscii = text.length() == value.length;
-    if (isPassedByJava && !isAscii && !passesUnicode()) {
+    boolean isWindows = File.separatorChar == '\\';
+    if (isPassedByJava && !isAscii && !isWindows && !ProcessText.isUtf8()) {
       throw unfit(
           "Java would change its characters. Set LC_ALL to a UTF-8 locale that 'locale -a' lists");
     }
     return text;
-  }
-
-  private static boolean passesUnicode() {
-    boolean isWindows = File.separatorChar == '\\';
-    return isWindows || ProcessText.isUtf8();
   }
 
   private ToolException unfit(String why) {

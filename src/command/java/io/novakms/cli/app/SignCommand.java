@@ -99,7 +99,7 @@ public final class SignCommand extends AppCommand {
     if (isRaw && output().isJson()) {
       throw new ToolException("--raw writes bytes, and --json text. Choose one of them");
     }
-    GenerationOption.Choice generation = generationOption.in(shell());
+    GenerationOption.Choice generation = generationOption.choice();
     ObjectNode identity =
         generation.addTo(Output.object().put("key", key).put("algorithm", algorithm));
     if (policy != null) {
@@ -112,14 +112,13 @@ public final class SignCommand extends AppCommand {
     if (hashing.isEmpty()) {
       addPayload(request);
     }
-    JsonNode signer =
-        generation.checked(nodes.call("POST", "/kms/public-key", Optional.of(identity)));
+    JsonNode signer = generation.checked(nodes.post("/kms/public-key", identity));
     hashing.ifPresent(known -> request.put("digest", digestOfFile(known, signer)));
     JsonNode signed =
         generation.checked(
             identity.path("policy").has("budgets")
                 ? nodes.change(Change.ofApp("POST", "/kms/sign", request))
-                : nodes.call("POST", "/kms/sign", Optional.of(request)));
+                : nodes.post("/kms/sign", request));
     if (policy != null && !(signer.has("policy_hash") && signed.has("policy_hash"))) {
       throw new ToolException("A node ignored the policy and used another key. Upgrade the nodes");
     }

@@ -1,7 +1,5 @@
 package io.novakms.cli.audit;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
@@ -46,27 +44,26 @@ public final class AuditCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     Coverage coverage = new Coverage(filter.period());
-    members.readMembers(cluster, shell(), output()::progress);
+    members.readMembers(cluster);
     List<LatestEvent> noted = readLogs(coverage);
     if (coverage.events() == 0) {
       problem("The logs have no audit events. See docs/reference/audit.md#where-the-log-goes");
     } else if (printed == 0) {
-      output().progress("No match among " + Plural.of(coverage.events(), "event") + ".");
+      progress("No match among " + Plural.of(coverage.events(), "event") + ".");
     }
-    filter.advice().ifPresent(output()::progress);
-    members.readFormerMembers(cluster, coverage, output()::progress);
+    filter.advice().ifPresent(this::progress);
+    members.readFormerMembers(cluster, coverage);
     for (NodeReport report : coverage.reports(members.witnesses().with(noted))) {
-      output().progress(report.line());
+      progress(report.line());
       problems += report.gaps();
     }
     noted.stream()
         .filter(latest -> !coverage.nodes().contains(latest.node()))
         .forEach(
             latest -> problem("The logs have nothing of the node that wrote " + latest.source()));
-    members.report(coverage, output()::progress, this::problem);
+    members.report(coverage, this::problem);
     if (problems > 0) {
-      throw new CommandException(
-          ExitCode.REFUSED,
+      throw CommandException.refused(
           "Events may be missing. Problems: "
               + problems
               + ". See docs/reference/audit.md#is-the-log-complete");
@@ -80,12 +77,8 @@ public final class AuditCommand extends Subcommand {
     try (LogFiles files = new LogFiles(shell().in())) {
       files.readAll(
           logs,
-          (name, content) -> {
-            FileScan scan = new FileScan(name, coverage, this::print);
-            scan.read(content);
-            scans.add(scan);
-          });
-      scans.forEach(scan -> scan.report(output()::progress, this::problem));
+          (name, content) -> scans.add(new FileScan(name, coverage, this::print).read(content)));
+      scans.forEach(scan -> scan.report(this::progress, this::problem));
       return files.noted();
     }
   }
@@ -94,7 +87,7 @@ public final class AuditCommand extends Subcommand {
     filter.observe(event);
     if (filter.matches(event)) {
       printed++;
-      output().bytes((event.text() + "\n").getBytes(US_ASCII));
+      output().verbatim(event.text() + "\n");
       if (ProcessOutput.isCutOff(shell().out())) {
         throw new CommandException(ExitCode.OUTPUT_LOST, "Standard output is closed or full");
       }
@@ -103,6 +96,6 @@ public final class AuditCommand extends Subcommand {
 
   private void problem(String text) {
     problems++;
-    output().progress(text);
+    progress(text);
   }
 }

@@ -35,10 +35,9 @@ final class Coverage {
    */
   boolean add(Event event, String file) {
     Run run =
-        event
-            .run()
-            .map(id -> runs.computeIfAbsent(id, any -> new Run(period)))
-            .orElseGet(() -> former.runOf(event, file));
+        event.run().isPresent()
+            ? runs.computeIfAbsent(event.run().get(), _ -> new Run(period))
+            : former.runOf(event, file);
     pages -= run.numbers().pageCount();
     boolean isNew = run.add(event);
     pages += run.numbers().pageCount();

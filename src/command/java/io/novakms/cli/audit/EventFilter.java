@@ -1,5 +1,7 @@
 package io.novakms.cli.audit;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
@@ -75,9 +77,7 @@ final class EventFilter {
    * @throws ToolException if it is empty
    */
   Period period() {
-    if (!since.isBefore(until)) {
-      throw new ToolException("--since must be before --until");
-    }
+    require(since.isBefore(until), "--since must be before --until");
     return new Period(since, until);
   }
 

@@ -47,7 +47,7 @@ final class FileScan implements LogReader.Listener {
     this.newEvents = newEvents;
   }
 
-  void read(InputStream content) throws IOException {
+  FileScan read(InputStream content) throws IOException {
     LogReader reader = new LogReader(content, this);
     while (reader.advance()) {
       hasLines = true;
@@ -59,6 +59,7 @@ final class FileScan implements LogReader.Listener {
     }
     doubtful.clear();
     coverage.endFile();
+    return this;
   }
 
   /**
@@ -67,12 +68,9 @@ final class FileScan implements LogReader.Listener {
    */
   void report(Consumer<String> remark, Consumer<String> problem) {
     if (misplaced.count > 0) {
+      String why = "damaged, reformatted, in an unknown format, or within another message";
       problem.accept(
-          name
-              + ": "
-              + misplaced
-              + ": damaged, reformatted, in an unknown format, or within another message. See"
-              + " docs/reference/audit.md#other-logs");
+          name + ": " + misplaced + ": " + why + ". See docs/reference/audit.md#other-logs");
     }
     if (torn.count > 0) {
       boolean isJudgedByRuns = hasRuns || !hasEvents && !coverage.hasFormerEvents();

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.web3j.crypto.Hash;
 import tools.jackson.databind.JsonNode;
 
@@ -23,7 +24,7 @@ import tools.jackson.databind.JsonNode;
  * Finds out when instances stopped being active. A registry keeps only the time of an instance's
  * registration, so the rest comes from its events. Not thread-safe.
  */
-public final class FormerInstances {
+record FormerInstances(PatientRpc rpc, Wallet registry, OwnedContracts contracts) {
   private static final String STATUS_CHANGED =
       Hash.sha3String("InstanceStatusChanged(uint256,uint8)");
 
@@ -32,22 +33,28 @@ public final class FormerInstances {
 
   private static final int MAX_QUERIES = 2_000;
 
-  private final PatientRpc rpc;
-  private final Wallet registry;
-  private final OwnedContracts contracts;
-
-  /** Reads the registries at these addresses. */
-  public FormerInstances(PatientRpc rpc, Wallet appRegistry, Wallet kmsRegistry) {
-    this.rpc = rpc;
-    this.registry = appRegistry;
-    this.contracts = new OwnedContracts(rpc, appRegistry, kmsRegistry);
-  }
-
-  /** Returns the instances of {@code app} whose wallets are not among the {@code present} ones. */
-  public List<Instance> of(AppId app, Set<Wallet> present) {
-    return contracts.instances(app).stream()
-        .filter(instance -> !present.contains(instance.wallet()))
-        .toList();
+  /**
+   * Returns the instances of {@code app} that were active in {@code period}, without the {@code
+   * present} wallets. If the chain does not tell when they were removed, all of them count, and
+   * {@code remark} is told why.
+   *
+   * @param period the requested time, with a start
+   */
+  List<Instance> in(Period period, AppId app, Set<Wallet> present, Consumer<String> remark) {
+    List<Instance> former =
+        contracts.instances(app).stream()
+            .filter(instance -> !present.contains(instance.wallet()))
+            .filter(instance -> instance.registeredAt().isBefore(period.until()))
+            .toList();
+    try {
+      return activeSince(period.since(), former);
+    } catch (ChainException e) {
+      remark.accept(
+          "Every former member counts, because the times of their removals are unknown: "
+              + e.getMessage()
+              + ". See docs/reference/audit.md#former-members");
+      return former;
+    }
   }
 
   /**
@@ -55,7 +62,7 @@ public final class FormerInstances {
    *
    * @throws ChainException if the chain does not tell
    */
-  public List<Instance> activeSince(Instant since, List<Instance> former) {
+  private List<Instance> activeSince(Instant since, List<Instance> former) {
     if (former.stream().allMatch(one -> isRegisteredSince(one, since))) {
       return former;
     }

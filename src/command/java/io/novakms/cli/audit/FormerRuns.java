@@ -22,7 +22,7 @@ final class FormerRuns {
   /** The runs that seem to be of one node, the oldest first, and the first file with its events. */
   record Log(String file, List<Run> runs) {
     Run newest() {
-      return runs.get(runs.size() - 1);
+      return runs.getLast();
     }
   }
 

@@ -20,12 +20,10 @@ record LatestEvent(String source, String node, String runSha256, long seq, boole
   /** Reads a member's status, which lacks the latest event if the member is native. */
   static Optional<LatestEvent> ofStatus(Wallet member, JsonNode status) {
     JsonNode audit = status.at("/log/audit");
+    long seq = audit.path("seq").longValue(0);
     return Optional.ofNullable(audit.path("run_sha256").stringValue(null))
         .filter(run -> audit.path("seq").isIntegralNumber())
-        .map(
-            run ->
-                new LatestEvent(
-                    "the node", member.address(), run, audit.path("seq").longValue(0), true));
+        .map(run -> new LatestEvent("the node", member.address(), run, seq, true));
   }
 
   /** Reads the note beside a key store, if there is one. */

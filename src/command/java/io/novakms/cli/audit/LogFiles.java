@@ -70,7 +70,7 @@ final class LogFiles implements Closeable {
     forEachInput(LogFiles::open);
     forEachInput(LogFiles::peek);
     inputs.sort(
-        Comparator.<Input, Instant>comparing(input -> input.firstTime)
+        Comparator.comparing((Input input) -> input.firstTime)
             .thenComparingLong(input -> input.firstSeq));
     forEachInput(input -> read(input, reading));
   }

@@ -2,19 +2,21 @@ package io.novakms.cli.audit;
 
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
-import io.novakms.cli.Shell;
+import io.novakms.cli.CommandPart;
 import io.novakms.cli.node.MemberStatuses;
 import io.novakms.model.Plural;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
-import io.novakms.registry.Member;
 import io.novakms.registry.rpc.ChainException;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.ToolException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -22,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /** Compares the logs with the cluster's members, if the cluster is known. */
-final class MemberCheck {
+final class MemberCheck extends CommandPart {
   @Option(
       names = "--all-members",
       description =
@@ -32,30 +34,27 @@ final class MemberCheck {
 
   private final Map<Wallet, String> urls = new LinkedHashMap<>();
   private Map<Wallet, JsonNode> statuses = Map.of();
-  private Map<String, String> formerUrls = Map.of();
+  private final Map<String, String> formerUrls = new TreeMap<>();
 
   /** Reads the members. Without {@code --all-members}, a failure is only a remark. */
-  void readMembers(ClusterOptions cluster, Shell shell, Consumer<String> remark) {
-    if (!isRequired && cluster.file().isEmpty() && shell.variable("KMS_APP_ID").isEmpty()) {
+  void readMembers(ClusterOptions cluster) {
+    if (!isRequired && cluster.file().isEmpty() && shell().variable("KMS_APP_ID").isEmpty()) {
       return;
     }
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       ChainSnapshot registry = nodes.read();
-      registry.members().stream()
-          .map(Member::instance)
-          .forEach(member -> urls.put(member.wallet(), member.url()));
+      registry.members().forEach(one -> urls.put(one.instance().wallet(), one.instance().url()));
       registry
           .unknown()
-          .keySet()
-          .forEach(wallet -> urls.putIfAbsent(wallet, "whose record can't be read"));
+          .forEach((wallet, _) -> urls.putIfAbsent(wallet, "whose record can't be read"));
       if (isRequired) {
-        statuses = MemberStatuses.ask(registry, nodes, remark);
+        statuses = MemberStatuses.ask(registry, nodes, this::progress);
       }
     } catch (ChainException | ToolException e) {
       if (isRequired) {
         throw e;
       }
-      remark.accept("The members are unknown, so a node may be missing: " + e.getMessage());
+      progress("The members are unknown, so a node may be missing: " + e.getMessage());
     }
     if (isRequired && urls.isEmpty()) {
       throw new ToolException("The registry lists no member. Check KMS_APP_ID and its address");
@@ -63,9 +62,15 @@ final class MemberCheck {
   }
 
   /** With {@code --all-members}, reads who else was a member in the time of {@code coverage}. */
-  void readFormerMembers(ClusterOptions cluster, Coverage coverage, Consumer<String> remark) {
-    if (isRequired) {
-      formerUrls = FormerMembers.in(coverage.claimedPeriod(), urls.keySet(), cluster, remark);
+  void readFormerMembers(ClusterOptions cluster, Coverage coverage) {
+    if (!isRequired) {
+      return;
+    }
+    try (JsonRpc provider = cluster.provider()) {
+      PatientRpc rpc = new PatientRpc(provider);
+      new FormerInstances(rpc, cluster.settings().appRegistry(), cluster.contractsAt(rpc))
+          .in(coverage.claimedPeriod(), cluster.settings().app(), urls.keySet(), this::progress)
+          .forEach(instance -> formerUrls.put(instance.wallet().address(), instance.url()));
     }
   }
 
@@ -77,38 +82,26 @@ final class MemberCheck {
     return new Witnesses(isRequired ? wallets : Set.of(), formerUrls.keySet(), latest);
   }
 
-  void report(Coverage coverage, Consumer<String> remark, Consumer<String> problem) {
+  void report(Coverage coverage, Consumer<String> problem) {
     String unless = coverage.hasFormerEvents() ? ", unless its events are those without 'run'" : "";
-    formerUrls.forEach(
-        (member, url) -> {
-          if (!coverage.nodes().contains(member)) {
-            problem.accept(
-                "Node "
-                    + member
-                    + ": the logs have nothing of this former member, "
-                    + url
-                    + unless
-                    + ". Add its log, or pass a --since after its removal");
-          }
-        });
+    String missing = "Node %s: the logs have nothing of this %s, %s" + unless;
+    for (String member : formerUrls.keySet()) {
+      if (!coverage.nodes().contains(member)) {
+        problem.accept(
+            missing.formatted(member, "former member", formerUrls.get(member))
+                + ". Add its log, or pass a --since after its removal");
+      }
+    }
+    Consumer<String> ofMember = isRequired ? problem : this::progress;
     for (Wallet member : urls.keySet()) {
       if (!coverage.nodes().contains(member.address())) {
-        (isRequired ? problem : remark)
-            .accept(
-                "Node "
-                    + member
-                    + ": the logs have nothing of this member, "
-                    + urls.get(member)
-                    + unless);
+        ofMember.accept(missing.formatted(member, "member", urls.get(member)));
       }
       // Lost lines leave gaps, which are judged by their time. This only names the cause.
-      long lost =
-          statuses
-              .getOrDefault(member, MissingNode.getInstance())
-              .at("/log/audit/lost_lines")
-              .asLong(0);
+      JsonNode status = statuses.getOrDefault(member, MissingNode.getInstance());
+      long lost = status.at("/log/audit/lost_lines").asLong(0);
       if (lost > 0) {
-        remark.accept(
+        progress(
             "Node " + member + " reports " + Plural.of(lost, "lost line") + " since its start");
       }
     }

@@ -67,14 +67,8 @@ final class NodeReport {
     long events = runs.stream().mapToLong(Run::events).sum();
     Instant last = runs.stream().map(Run::last).max(Instant::compareTo).orElseThrow();
     List<String> parts = new ArrayList<>();
-    parts.add(
-        Plural.of(events, "event")
-            + " in "
-            + Plural.of(runs.size(), "run")
-            + " from "
-            + shown(runs.get(0).first())
-            + " to "
-            + shown(last));
+    String count = Plural.of(events, "event") + " in " + Plural.of(runs.size(), "run");
+    parts.add(count + " from " + shown(runs.getFirst().first()) + " to " + shown(last));
     parts.addAll(shownGaps);
     if (gaps > MAX_SHOWN) {
       parts.add(Plural.of(gaps - MAX_SHOWN, "more gap"));
@@ -92,7 +86,7 @@ final class NodeReport {
   }
 
   private Run newest() {
-    return runs.get(runs.size() - 1);
+    return runs.getLast();
   }
 
   private void checkRuns(Map<String, Run> byId) {
@@ -245,7 +239,7 @@ final class NodeReport {
       remarks.add(
           Plural.of(unknownEnds.size(), "run")
               + " ended without a stop, most recently after "
-              + unknownEnds.get(unknownEnds.size() - 1));
+              + unknownEnds.getLast());
     }
   }
 

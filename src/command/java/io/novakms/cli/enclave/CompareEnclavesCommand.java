@@ -12,6 +12,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms compare-enclaves}. */
 @Command(
@@ -50,31 +51,22 @@ public final class CompareEnclavesCommand extends Subcommand {
 
     Measurement measurement = published.measurement();
     if (measurement.equals(rebuilt.measurement()) && !allowsIdentical) {
-      throw new CommandException(
-          ExitCode.REFUSED,
+      throw CommandException.refused(
           "Even the file times are equal, so "
               + rebuiltFile
               + " may be a copy of the published file. If it is your own build, add --allow-identical");
     }
     String hash = "0x" + Hex.encode(Attestation.codeMeasurement(measurement));
-    output().progress("The enclaves have the same content.");
-    output()
-        .progress(
-            "Policies and the registry know the published one as " + hash + ". Its PCRs are:");
-    output()
-        .result(
-            Output.object()
-                .put("pcr0", measurement.pcr0().hex())
-                .put("pcr1", measurement.pcr1().hex())
-                .put("pcr2", measurement.pcr2().hex())
-                .put("code_measurement", hash),
-            () -> output().line(measurement.toString()));
+    progress("The enclaves have the same content.");
+    progress("Policies and the registry know the published one as " + hash + ". Its PCRs are:");
+    ObjectNode json = Output.object().put("pcr0", measurement.pcr0().hex());
+    json.put("pcr1", measurement.pcr1().hex()).put("pcr2", measurement.pcr2().hex());
+    output().result(json.put("code_measurement", hash), measurement.toString());
     return ExitCode.OK;
   }
 
   private static CommandException different(String place, String inputs) {
-    return new CommandException(
-        ExitCode.REFUSED,
+    return CommandException.refused(
         "The enclaves first differ at %s. Check that you built with the publisher's %s"
             .formatted(place, inputs));
   }

@@ -1,5 +1,7 @@
 package io.novakms.cli.enclave;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import io.novakms.tool.ToolException;
@@ -48,9 +50,7 @@ record EnclaveFile(
       int header = file.position();
       int available = file.remaining() - SECTION_HEADER_BYTES;
       long size = available < 0 ? -1 : file.getLong(header + SIZE_IN_SECTION_HEADER);
-      if (size < 0 || size > available) {
-        throw new ToolException(path + " is incomplete or damaged. Copy it again");
-      }
+      require(size >= 0 && size <= available, path + " is incomplete or damaged. Copy it again");
       if (MEASURED.contains(file.getShort(header))) {
         types.add(file.getShort(header));
         sections.add(file.slice(header + SECTION_HEADER_BYTES, (int) size));
@@ -77,9 +77,7 @@ record EnclaveFile(
       throw new ToolException(path + (Files.exists(path) ? " is not a file" : " does not exist"));
     }
     try (FileChannel channel = FileChannel.open(path)) {
-      if (channel.size() > Integer.MAX_VALUE) {
-        throw new ToolException(path + " must be smaller than 2 GiB");
-      }
+      require(channel.size() <= Integer.MAX_VALUE, path + " must be smaller than 2 GiB");
       return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
     } catch (IOException e) {
       throw new ToolException(path + " can't be read");

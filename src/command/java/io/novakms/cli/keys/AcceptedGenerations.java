@@ -1,6 +1,5 @@
 package io.novakms.cli.keys;
 
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -13,9 +12,7 @@ record AcceptedGenerations(Optional<Integer> minimum) {
   Optional<String> objection(long generation) {
     return minimum
         .filter(least -> generation < least)
-        .map(
-            least ->
-                "the key is of generation " + generation + ", and --min-generation is " + least);
+        .map(min -> "the key is of generation " + generation + ", and --min-generation is " + min);
   }
 
   /** Returns why {@code generation} is not accepted if the cluster's latest is {@code latest}. */
@@ -27,11 +24,8 @@ record AcceptedGenerations(Optional<Integer> minimum) {
       return objection(generation);
     }
     return Optional.of(
-        String.format(
-            Locale.ROOT,
-            "the key is of generation %d, and the latest is %d. If you trust that the older"
-                + " master secret was not stolen, add --min-generation %1$d",
-            generation,
-            latest));
+        ("the key is of generation %s, and the latest is %s. If you trust that the older master"
+                + " secret was not stolen, add --min-generation %1$s")
+            .formatted(generation, latest));
   }
 }

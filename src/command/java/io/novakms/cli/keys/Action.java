@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -55,9 +56,34 @@ record Action(String name, List<Slot> slots) {
     return named(Set.of(name)).stream().findFirst();
   }
 
+  /** Returns whether there is a slot with {@code name}, at any depth. */
+  boolean has(String name) {
+    return named(name).isPresent();
+  }
+
+  /** Returns whether the first slot with {@code name} exists and passes {@code test}. */
+  boolean has(String name, Predicate<Slot> test) {
+    return named(name).filter(test).isPresent();
+  }
+
+  /** Returns the values that the slots with these names list. */
+  List<String> listed(String... names) {
+    return named(Set.of(names)).stream().flatMap(slot -> slot.listed().stream()).toList();
+  }
+
+  /** Returns the calls that this action's own slots encode. */
+  Stream<Action> nested() {
+    return all().flatMap(slot -> slot.call().stream());
+  }
+
+  /** Returns the contracts that get the {@link #nested} calls, if {@code own} get this action. */
+  List<String> nestedTargets(List<String> own) {
+    // A smart account sends its nested call to the contract in 'to'.
+    return has("to") ? listed("to") : own;
+  }
+
   private Stream<Action> withNested() {
-    Stream<Action> nested = all().flatMap(slot -> slot.call().stream());
-    return Stream.concat(Stream.of(this), nested.flatMap(Action::withNested));
+    return Stream.concat(Stream.of(this), nested().flatMap(Action::withNested));
   }
 
   private static Action of(ContractCall call, String suffix) {
@@ -114,12 +140,11 @@ record Action(String name, List<Slot> slots) {
   private static List<Slot> members(
       String suffix, ValueType.Struct type, Constraint constraint, boolean isFree) {
     List<Slot> parts = new ArrayList<>();
-    type.members()
-        .forEach(
-            (name, member) -> {
-              Constraint own = constraint instanceof Constraint.Fields f ? f.on(name) : ANY;
-              parts.add(slot("'" + name + "'" + suffix, name, member, own, List.of(), isFree));
-            });
+    for (String name : type.members().keySet()) {
+      Constraint own = constraint instanceof Constraint.Fields f ? f.on(name) : ANY;
+      parts.add(
+          slot("'" + name + "'" + suffix, name, type.members().get(name), own, List.of(), isFree));
+    }
     return parts;
   }
 

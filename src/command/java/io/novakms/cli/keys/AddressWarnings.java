@@ -6,7 +6,6 @@ import io.novakms.policy.TransactionRule;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Finds placeholders, and well-known addresses that can't do what a rule expects of them. */
@@ -36,13 +35,13 @@ final class AddressWarnings {
   }
 
   private void visit(Action action, List<String> contracts) {
-    check(HeldTokens.listed(action, Set.of("token", "tokenIn", "tokenOut")).toList(), Role.TOKEN);
-    List<String> to = HeldTokens.listed(action, Set.of("to")).toList();
-    if (KnownContracts.transfersTokens(action) && action.named("token").isEmpty()) {
+    check(action.listed("token", "tokenIn", "tokenOut"), Role.TOKEN);
+    List<String> to = action.listed("to");
+    if (KnownContracts.transfersTokens(action) && !action.has("token")) {
       check(contracts, Role.TOKEN);
       check(to, Role.RECIPIENT);
       checkPlaceholders(to);
-    } else if (action.named("tokenIn").isPresent() && action.named("deadline").isEmpty()) {
+    } else if (action.has("tokenIn") && !action.has("deadline")) {
       check(contracts, Role.ROUTER);
     } else if (action.name().equals(UserOperations.TYPE)) {
       check(contracts, Role.ENTRY_POINT);
@@ -50,31 +49,26 @@ final class AddressWarnings {
       check(contracts, Role.SAFE);
       checkPlaceholders(contracts);
     }
-    // A smart account sends its nested call to the contract in 'to'.
-    List<String> next = action.named("to").isPresent() ? to : contracts;
-    action.all().flatMap(slot -> slot.call().stream()).forEach(nested -> visit(nested, next));
+    action.nested().forEach(nested -> visit(nested, action.nestedTargets(contracts)));
   }
 
   private void checkPlaceholders(List<String> addresses) {
-    addresses.stream()
-        .filter(PLACEHOLDER.asMatchPredicate())
-        .map(
-            address ->
-                address
-                    + " is a placeholder or a burn address, so funds that go there are lost. Use"
-                    + " an address that somebody controls.")
-        .forEach(warnings::add);
+    for (String address : addresses) {
+      if (PLACEHOLDER.matcher(address).matches()) {
+        warnings.add(
+            address
+                + " is a placeholder or a burn address, so funds that go there are lost. Use an"
+                + " address that somebody controls.");
+      }
+    }
   }
 
   private void check(List<String> addresses, Role role) {
     addresses.stream()
         .flatMap(address -> WellKnownAddresses.find(address).stream())
         .filter(known -> !known.fits(role, chain))
-        .forEach(
-            known ->
-                warnings.add(
-                    "%s is %s, but the policy uses it as %s"
-                        .formatted(known.address(), known.name(), useAndRemedy(role))));
+        .map(known -> known.address() + " is " + known.name() + ", but the policy uses it as ")
+        .forEach(start -> warnings.add(start + useAndRemedy(role)));
   }
 
   private String useAndRemedy(Role role) {

@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.require;
+
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +40,7 @@ final class BudgetOptions {
     List<Limit> limits = limits(decimals);
     Limit lowest = limits.get(0);
     BigInteger max = tokens == null ? lowest.max() : Recipe.units(option, tokens, decimals);
-    Recipe.require(
-        max.compareTo(lowest.max()) <= 0, option + " must not exceed " + lowest.option());
+    require(max.compareTo(lowest.max()) <= 0, option + " must not exceed " + lowest.option());
     return PolicyDraft.charged(max, limits.stream().map(Limit::budget).toArray(String[]::new));
   }
 
@@ -52,12 +53,12 @@ final class BudgetOptions {
     }
     if (perWeek != null) {
       BigInteger max = Recipe.units("--per-week", perWeek, decimals);
-      Recipe.require(
+      require(
           limits.stream().allMatch(daily -> daily.max().compareTo(max) <= 0),
           "--per-day must not exceed --per-week");
       limits.add(new Limit("--per-week", "weekly", max, Duration.ofDays(7)));
     }
-    Recipe.require(!limits.isEmpty(), "a budget is required. Pass --per-day, --per-week or both");
+    require(!limits.isEmpty(), "a budget is required. Pass --per-day, --per-week or both");
     return limits;
   }
 }

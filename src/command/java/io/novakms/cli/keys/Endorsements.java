@@ -4,8 +4,8 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.Transport;
 import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.StrictJson;
@@ -17,7 +17,9 @@ import io.novakms.peer.PeerHttp;
 import io.novakms.proof.ClusterKeyStatement;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
-import java.net.URI;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.Provider;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +58,8 @@ record Endorsements(
       AcceptedGenerations generations,
       ChainSnapshot cluster,
       Transport transport) {
-    SecretHash hash = cluster.masterSecretHash().orElseThrow(Endorsements::noHash);
+    String noHash = "KMSRegistry has no master secret hash, as during a rotation. Try again later";
+    SecretHash hash = cluster.masterSecretHash().orElseThrow(() -> undecided(noHash));
     List<Member> members = cluster.members().stream().filter(Member::isEligible).toList();
     Map<NodeAddress, Long> supporters = new LinkedHashMap<>();
     List<String> objections = new ArrayList<>();
@@ -83,9 +86,29 @@ record Endorsements(
         objections.stream().findFirst());
   }
 
-  private static CommandException noHash() {
-    return undecided(
-        "KMSRegistry has no master secret hash, as during a rotation. Try again later");
+  /**
+   * Checks a proof against the cluster that the user trusts, never the one that the proof names.
+   *
+   * @return the endorsements that support the proof, which are those of a majority
+   * @throws CommandException if the proof is invalid, or too few members respond
+   */
+  static Endorsements verify(
+      PublishedKey key,
+      AcceptedGenerations generations,
+      ClusterOptions cluster,
+      ClusterNodes nodes) {
+    PublishedKey.require(
+        key.kmsRegistry().equals(cluster.settings().kmsRegistry()),
+        "it is from another cluster, whose KMSRegistry is " + key.kmsRegistry());
+    try (JsonRpc rpc = cluster.provider()) {
+      BigInteger chainId = new Provider(rpc).chainId();
+      PublishedKey.require(
+          key.chainId().equals(chainId),
+          "it is for chain " + key.chainId() + ", but the provider serves chain " + chainId);
+    }
+    Endorsements endorsements = collect(key, generations, nodes.read(), nodes.transport());
+    endorsements.requireMajority();
+    return endorsements;
   }
 
   /**
@@ -103,16 +126,13 @@ record Endorsements(
     if (2 * (supporters.size() + silent) > members) {
       throw undecided(this + ", and " + silent + " did not respond. Try again later");
     }
-    throw PublishedKey.invalid(
-        objection.orElse(
-            "only "
-                + this
-                + ". If the master secret was rotated since it was made, ask for a new proof"));
+    String advice = ". If the master secret was rotated since it was made, ask for a new proof";
+    throw PublishedKey.invalid(objection.orElse("only " + this + advice));
   }
 
   /** Returns the failure for a proof that may be valid. */
   static CommandException undecided(String reason) {
-    return new CommandException(ExitCode.UNAVAILABLE, "The proof can't be verified now: " + reason);
+    return CommandException.unavailable("The proof can't be verified now: " + reason);
   }
 
   @Override
@@ -128,16 +148,13 @@ record Endorsements(
   private static Optional<ClusterKeyStatement> fetch(
       NodeAddress node, PublishedKey key, SecretHash hash, Transport transport) {
     try {
-      URI url = URI.create(node.url() + "/.well-known/cluster-key");
-      PeerHttp.Answer response = transport.send(PeerHttp.Request.get(url), NODE_TIMEOUT);
+      PeerHttp.Answer response =
+          transport.get(node.url(), "/.well-known/cluster-key", NODE_TIMEOUT);
       JsonNode body = StrictJson.value(new String(response.body(), StandardCharsets.UTF_8));
+      Wallet signer = Wallet.parse(body.path("signer").asString(""));
+      long latest = body.path("latest_generation").asLong(0);
       ClusterKeyStatement statement =
-          new ClusterKeyStatement(
-              key.chainId(),
-              key.kmsRegistry(),
-              hash,
-              Wallet.parse(body.path("signer").asString("")),
-              body.path("latest_generation").asLong(0));
+          new ClusterKeyStatement(key.chainId(), key.kmsRegistry(), hash, signer, latest);
       Wallet endorser =
           new Eip191(CryptoProviders.available())
               .recover(statement.text(), body.path("signature").asString(""));

@@ -89,7 +89,7 @@ final class ForkEffects {
   /** Returns whether the rule's user operations only make payments, within separate limits. */
   private static boolean isMeasuredOperation(Rule rule) {
     List<Action> actions = Action.allOf(rule);
-    Action innermost = actions.get(actions.size() - 1);
+    Action innermost = actions.getLast();
     return actions.get(0).name().equals(UserOperations.TYPE)
         && UserOperations.highestGas(actions.get(0)).isPresent()
         && (KnownContracts.movesTokens(innermost) || KnownContracts.paysOnlyListed(innermost));

@@ -16,11 +16,7 @@ final class GasCosts {
   private GasCosts() {}
 
   static Stream<String> of(Policy policy) {
-    List<TransactionRule> rules =
-        policy.rules().stream()
-            .filter(TransactionRule.class::isInstance)
-            .map(TransactionRule.class::cast)
-            .toList();
+    List<TransactionRule> rules = HeldTokens.transactions(policy.rules());
     Stream<String> limits =
         Stream.concat(
             priceLimits(rules, rule -> GasNeeds.known(rule).isPresent()),

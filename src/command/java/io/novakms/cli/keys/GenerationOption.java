@@ -1,8 +1,7 @@
 package io.novakms.cli.keys;
 
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
-import io.novakms.cli.Shell;
+import io.novakms.cli.CommandPart;
 import io.novakms.config.TypedText;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.tool.ToolException;
@@ -12,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The option {@code --generation} of the commands that use one of an app's keys. */
-public final class GenerationOption {
+public final class GenerationOption extends CommandPart {
   private static final String VARIABLE = "NOVA_KMS_CLIENT_GENERATION";
 
   @Option(
@@ -30,15 +29,10 @@ public final class GenerationOption {
    *
    * @throws ToolException if the variable is invalid
    */
-  public Choice in(Shell shell) {
-    return new Choice(
-        generation.or(
-            () ->
-                shell
-                    .variable(VARIABLE)
-                    .map(TypedText::unquoted)
-                    .filter(text -> !text.isBlank())
-                    .map(GenerationOption::parse)));
+  public Choice choice() {
+    Optional<String> variable =
+        shell().variable(VARIABLE).map(TypedText::unquoted).filter(text -> !text.isBlank());
+    return new Choice(generation.or(() -> variable.map(GenerationOption::parse)));
   }
 
   private static int parse(String text) {
@@ -74,8 +68,7 @@ public final class GenerationOption {
      */
     public JsonNode checked(JsonNode response) {
       if (response.path("generation").asLong(0) != value()) {
-        throw new CommandException(
-            ExitCode.REFUSED,
+        throw CommandException.refused(
             "A node ignored --generation, as a native node does, and used another key. Use other nodes");
       }
       return response;

@@ -1,5 +1,6 @@
 package io.novakms.cli.keys;
 
+import io.novakms.cli.AppRoutes;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;

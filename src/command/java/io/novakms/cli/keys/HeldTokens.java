@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import static java.util.function.Predicate.not;
+
 import io.novakms.model.Wallet;
 import io.novakms.policy.MessageRule;
 import io.novakms.policy.Rule;
@@ -8,10 +10,8 @@ import io.novakms.policy.TypedDataRule;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Infers from a policy's rules which tokens its key holds and spends. Tokens are addresses. */
 final class HeldTokens {
@@ -21,8 +21,7 @@ final class HeldTokens {
   static SortedSet<String> of(List<Rule> rules) {
     List<String> called =
         rules.stream()
-            .filter(
-                rule -> Action.of(rule).filter(one -> !KnownContracts.movesTokens(one)).isPresent())
+            .filter(rule -> Action.of(rule).filter(not(KnownContracts::movesTokens)).isPresent())
             .flatMap(rule -> contracts(rule).stream())
             .toList();
     SortedSet<String> tokens = new TreeSet<>();
@@ -30,8 +29,8 @@ final class HeldTokens {
       Action.allOf(rule).forEach(action -> tokens.addAll(bought(action)));
       tokens.addAll(transferredBy(rule));
       Action.of(rule)
-          .filter(action -> action.name().equals("approve") && action.named("token").isEmpty())
-          .filter(action -> listed(action, Set.of("spender")).anyMatch(called::contains))
+          .filter(action -> action.name().equals("approve") && !action.has("token"))
+          .filter(action -> action.listed("spender").stream().anyMatch(called::contains))
           .ifPresent(approval -> tokens.addAll(contracts(rule)));
     }
     return tokens;
@@ -61,38 +60,36 @@ final class HeldTokens {
     };
   }
 
+  /** Returns those of {@code rules} that allow transactions. */
+  static List<TransactionRule> transactions(List<Rule> rules) {
+    return rules.stream()
+        .filter(TransactionRule.class::isInstance)
+        .map(TransactionRule.class::cast)
+        .toList();
+  }
+
   private static void addCharged(
       Action action, List<String> targets, String budget, List<String> tokens) {
     if (action.all().anyMatch(slot -> slot.charges().contains(budget))) {
-      Set<String> names = Set.of("token", "tokenIn");
-      if (!action.named(names).isEmpty()) {
-        listed(action, names).forEach(tokens::add);
+      if (action.has("token") || action.has("tokenIn")) {
+        tokens.addAll(action.listed("token", "tokenIn"));
       } else if (KnownContracts.movesTokens(action)) {
         tokens.addAll(targets);
       }
     }
-    // A smart account sends its nested call to the contract in 'to'.
-    List<String> next =
-        action.named("to").isPresent() ? listed(action, Set.of("to")).toList() : targets;
     action
-        .all()
-        .flatMap(slot -> slot.call().stream())
-        .forEach(nested -> addCharged(nested, next, budget, tokens));
+        .nested()
+        .forEach(call -> addCharged(call, action.nestedTargets(targets), budget, tokens));
   }
 
   private static List<String> bought(Action swap) {
-    if (listed(swap, Set.of("recipient", "to")).noneMatch("self"::equals)) {
+    if (!swap.listed("recipient", "to").contains("self")) {
       return List.of();
     }
     List<Slot> path = swap.named("path").map(Slot::parts).orElse(List.of());
     return path.size() < 2 || swap.name().endsWith("ForETH")
-        ? listed(swap, Set.of("tokenOut")).toList()
-        : path.get(path.size() - 1).listed();
-  }
-
-  /** Returns the values that the slots with these names list. */
-  static Stream<String> listed(Action action, Set<String> names) {
-    return action.named(names).stream().flatMap(slot -> slot.listed().stream());
+        ? swap.listed("tokenOut")
+        : path.getLast().listed();
   }
 
   /** Returns the contracts that {@code rule} names. */

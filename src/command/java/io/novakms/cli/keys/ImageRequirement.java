@@ -36,30 +36,19 @@ record ImageRequirement(
   /**
    * Parses the values of {@code --measurement}, {@code --origin-measurement} and {@code --root}.
    *
-   * @throws ToolException if one is invalid
+   * @throws IllegalArgumentException if one is invalid
    */
   static ImageRequirement parse(
       List<String> measurements,
       List<String> earlier,
       Optional<String> root,
       Optional<Path> authorities) {
-    try {
-      AttestationVerifier verifier =
-          root.map(AttestationVerifier::new).orElseGet(AttestationVerifier::new);
-      List<Measurement> running = measurements.stream().map(Measurements::image).toList();
-      List<Measurement> all =
-          Stream.concat(running.stream(), earlier.stream().map(Measurements::image)).toList();
-      return new ImageRequirement(
-          running,
-          new AttestationCheck(verifier, CryptoProviders.available().random()),
-          new OriginCheck(verifier, all),
-          authorities);
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(
-          (earlier.isEmpty() ? "--measurement" : "--measurement, " + OriginCheck.IMAGES)
-              + " or --root is invalid: "
-              + e.getMessage());
-    }
+    AttestationVerifier verifier = AttestationCheck.verifier(root);
+    List<Measurement> running = measurements.stream().map(Measurements::image).toList();
+    List<Measurement> all =
+        Stream.concat(running.stream(), earlier.stream().map(Measurements::image)).toList();
+    AttestationCheck check = new AttestationCheck(verifier, CryptoProviders.available().random());
+    return new ImageRequirement(running, check, new OriginCheck(verifier, all), authorities);
   }
 
   /** Checks the origin of every generation from that of {@code key} to that of the cluster key. */
@@ -81,10 +70,9 @@ record ImageRequirement(
     List<String> reasons = new ArrayList<>();
     for (NodeAddress node : endorsements.supporters()) {
       try {
+        NodeClient client = new NodeClient(node.url(), authorities);
         Optional<Measurement> image =
-            check
-                .askImage(new NodeClient(node.url(), authorities), node.wallet())
-                .map(Attestation::measurement);
+            check.askImage(client, node.wallet()).map(Attestation::measurement);
         if (image.filter(images::contains).isPresent()) {
           return new Witness(node, image.get());
         }

@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.Input;
 import io.novakms.crypto.JsonMappers;
 import io.novakms.tool.ToolException;
@@ -28,7 +30,7 @@ public final class JsonFile {
    *
    * @throws ToolException if the file holds anything else
    */
-  static JsonNode read(Input input, Path file) {
+  public static JsonNode read(Input input, Path file) {
     return read(input, file, MAX_BYTES);
   }
 
@@ -37,9 +39,7 @@ public final class JsonFile {
     String text = input.text(file, maxBytes);
     try {
       JsonNode json = READER.readTree(text);
-      if (!json.isObject()) {
-        throw new ToolException(file + " must contain one JSON object");
-      }
+      require(json.isObject(), file + " must contain one JSON object");
       return json;
     } catch (JacksonException e) {
       TokenStreamLocation at = e.getLocation();

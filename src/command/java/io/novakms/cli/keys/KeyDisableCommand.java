@@ -1,6 +1,7 @@
 package io.novakms.cli.keys;
 
 import io.novakms.caller.CallException;
+import io.novakms.cli.AppRoutes;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
@@ -22,6 +23,10 @@ import tools.jackson.databind.JsonNode;
     },
     footer = "  nova-kms key disable agent-7 --app 2 --key owner.json")
 final class KeyDisableCommand extends ManagerSubcommand {
+  private static final String LIMITS =
+      "This does not stop keys that were already fetched, signatures that were already made, a"
+          + " secret of this name, or the Capsule runtime's stored wallet.";
+
   @Parameters(paramLabel = "NAME", description = "A signing key's name, or a derived key's path.")
   private String name;
 
@@ -41,30 +46,19 @@ final class KeyDisableCommand extends ManagerSubcommand {
         throw e;
       }
       // The missing members decide the exit code, because they may be the ones that know the key.
-      output().progress(e.getMessage() + ".");
+      progress(e.getMessage() + ".");
     }
-    return report
-        .requireConfirmed()
-        .print(
-            output(),
-            List.of(
-                "Every member now refuses to derive or sign under '"
-                    + name
-                    + "' and '"
-                    + name
-                    + ":...'.",
-                "This does not stop keys that were already fetched, signatures that were already"
-                    + " made, a secret of this name, or the Capsule runtime's stored wallet."));
+    String outcome = "Every member now refuses to derive or sign under '%1$s' and '%1$s:...'.";
+    return report.print(output(), List.of(outcome.formatted(name), LIMITS));
   }
 
   /** A misspelled name is disabled like any other, while the key that was meant keeps working. */
   private void requireListed(AppRoutes routes, AppLocks locks) {
     List<JsonNode> rows;
     try {
-      rows = routes.call("keys/list", Output.object()).path("keys").valueStream().toList();
+      rows = routes.call("keys/list").path("keys").valueStream().toList();
     } catch (CallException e) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
+      throw CommandException.unavailable(
           ("'" + name + "' is now locked, but 'nova-kms key list' failed, so the name may be")
               + " misspelled. Repeat this command, or add --unused if you are sure of the name");
     }

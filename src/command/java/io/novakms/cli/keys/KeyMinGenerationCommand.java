@@ -1,14 +1,15 @@
 package io.novakms.cli.keys;
 
+import io.novakms.cli.AppRoutes;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.KeyUseText;
 import io.novakms.cli.Output;
 import io.novakms.keys.AppLocks;
 import io.novakms.keys.Lock;
 import io.novakms.tool.ToolException;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,7 +39,7 @@ final class KeyMinGenerationCommand extends ManagerSubcommand {
 
   @Override
   ExitCode run(AppRoutes routes) {
-    JsonNode listed = routes.call("locks/list", Output.object());
+    JsonNode listed = routes.call("locks/list");
     int latest = listed.path("latest_generation").asInt(0);
     if (generation < 0 || generation > latest) {
       throw new ToolException(
@@ -63,7 +64,7 @@ final class KeyMinGenerationCommand extends ManagerSubcommand {
         generation == 0
             ? "Every member now serves all generations."
             : "Every member now refuses to derive or sign below generation " + generation + ".";
-    return after.requireConfirmed().print(output(), List.of(outcome));
+    return after.print(output(), List.of(outcome));
   }
 
   private void requireNoOldSecrets(AppRoutes routes) {
@@ -75,25 +76,19 @@ final class KeyMinGenerationCommand extends ManagerSubcommand {
           "old_secrets",
           "The app could no longer read these secrets, whose policy has a key of an older"
               + " generation: "
-              + names
-                  .valueStream()
-                  .map(value -> value.asString(""))
-                  .collect(Collectors.joining(", "))
+              + Json.joined(names)
               + ". Set each again with its policy, or delete it. Nothing was changed");
     }
   }
 
   private void confirm(AppRoutes routes) {
-    KeyUseText use = new KeyUseText(routes.call("keys/list", Output.object()));
-    use.coverage().forEach(output()::progress);
-    use.generationsBelow(generation).forEach(output()::progress);
-    output()
-        .progress(
-            "Ciphertexts, age files and wallets of older generations will be unusable until the"
-                + " minimum is lowered. Idle ones show no use, so check them separately.");
-    output().progress("The Capsule runtime, and clients before 2.0.0, need generation 0.");
-    if (!isConfirmed && !input().confirms("Refuse all keys below generation " + generation + "?")) {
-      throw new ToolException("Not confirmed. Nothing was changed");
-    }
+    KeyUseText use = new KeyUseText(routes.call("keys/list"));
+    use.coverage().forEach(this::progress);
+    use.generationsBelow(generation).forEach(this::progress);
+    progress(
+        "Ciphertexts, age files and wallets of older generations will be unusable until the"
+            + " minimum is lowered. Idle ones show no use, so check them separately.");
+    progress("The Capsule runtime, and clients before 2.0.0, need generation 0.");
+    input().confirm(isConfirmed, "Refuse all keys below generation " + generation + "?", "changed");
   }
 }

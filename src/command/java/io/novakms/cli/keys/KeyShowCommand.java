@@ -2,18 +2,17 @@ package io.novakms.cli.keys;
 
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.cli.PinOption;
+import io.novakms.cli.PinnedClusterOptions;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.AppId;
+import io.novakms.policy.Budget;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
 import io.novakms.tool.ToolException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -63,8 +62,7 @@ final class KeyShowCommand extends Subcommand {
   private boolean isPem;
 
   @Mixin private GenerationOption generationOption;
-  @Mixin private ClusterOptions cluster;
-  @Mixin private PinOption pin;
+  @Mixin private PinnedClusterOptions cluster;
   @Mixin private WalletOptions wallet;
 
   /** Reads an algorithm's name on the wire, in any case. */
@@ -81,45 +79,42 @@ final class KeyShowCommand extends Subcommand {
     if (isPem && output().isJson()) {
       throw new ToolException("--pem prints the key, and --json its proof. Choose one of them");
     }
-    GenerationOption.Choice generation = generationOption.in(shell());
+    GenerationOption.Choice generation = generationOption.choice();
     Optional<Policy> policy =
         Optional.ofNullable(policyFile).map(path -> Policy.parse(JsonFile.read(input(), path)));
     ObjectNode request =
         Output.object().put("key", name).put("algorithm", algorithm.word()).put("proof", true);
     policy.ifPresent(given -> request.set("policy", given.json()));
-    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.ofChecked(cluster))) {
+    try (ClusterNodes nodes = new ClusterNodes(cluster, cluster.checkedPin())) {
       ClusterCaller caller = nodes.asPerson(wallet.load());
       String route = "/apps/" + app + "/public-key";
-      JsonNode response = caller.call("POST", route, Optional.of(generation.addTo(request)));
+      JsonNode response = caller.post(route, generation.addTo(request));
       PublishedKey key = PublishedKey.parse(response);
       PublishedKey.require(
           isRequested(key.statement(), policy, generation.value()), "the node proved another key");
       long latest =
-          ProofVerifier.verify(key, new AcceptedGenerations(Optional.of(0)), cluster, nodes)
+          Endorsements.verify(key, new AcceptedGenerations(Optional.of(0)), cluster, nodes)
               .latestGeneration();
       if (generation.value() < latest) {
-        output()
-            .progress(
-                "Warning: the master secret was rotated, and verifiers reject this key by default."
-                    + " The latest key is that of --generation "
-                    + latest
-                    + ".");
+        progress(
+            "Warning: the master secret was rotated, and verifiers reject this key by default."
+                + " The latest key is that of --generation "
+                + latest
+                + ".");
       }
       if (isPem) {
-        output().bytes(PublicKeyPem.of(key.statement()).getBytes(StandardCharsets.US_ASCII));
+        output().verbatim(PublicKeyPem.of(key.statement()));
         return ExitCode.OK;
       }
-      JsonNode publishable = response.asObject().deepCopy().without("bound");
-      ObjectNode usage = request.deepCopy().put("proof", false).put("usage", true);
+      ObjectNode usage =
+          generation.addTo(request.deepCopy().put("proof", false).put("usage", true));
       output()
           .result(
-              publishable,
+              response.asObject().deepCopy().without("bound"),
               () -> {
                 key.describe(output());
-                KeyUsage.print(
-                    output(),
-                    policy.map(Policy::budgets).orElse(List.of()),
-                    () -> caller.call("POST", route, Optional.of(generation.addTo(usage))));
+                List<Budget> budgets = policy.map(Policy::budgets).orElse(List.of());
+                KeyUsage.print(output(), budgets, () -> caller.post(route, usage));
               });
     }
     return ExitCode.OK;

@@ -32,15 +32,7 @@ final class KeyTable {
   static void print(JsonNode list, Output output) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
-        List.of(
-            "KIND",
-            "NAME",
-            "ALGORITHM",
-            "GENERATION",
-            "STATE",
-            "LAST_USE",
-            "ADDRESS",
-            "POLICY_HASH"));
+        List.of("KIND NAME ALGORITHM GENERATION STATE LAST_USE ADDRESS POLICY_HASH".split(" ")));
     list.path("keys").forEach(key -> rows.add(row(key)));
     list.path("grants")
         .forEach(grant -> rows.add(row(grant.asObject().deepCopy().put("kind", "grant"))));

@@ -32,13 +32,9 @@ final class KeyUsage {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("budget", "used", "remaining", "maximum"));
     for (Budget budget : budgets) {
-      JsonNode usage = reported.path(budget.name());
-      rows.add(
-          List.of(
-              budget.name(),
-              amount(usage.path("used")),
-              amount(usage.path("remaining")),
-              budget.max().toString()));
+      String used = amount(reported.path(budget.name()).path("used"));
+      String remaining = amount(reported.path(budget.name()).path("remaining"));
+      rows.add(List.of(budget.name(), used, remaining, budget.max().toString()));
     }
     output.line("");
     output.table(rows);

@@ -1,10 +1,11 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.cli.PinOption;
+import io.novakms.cli.PinnedClusterOptions;
 import io.novakms.cli.Subcommand;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Verifies a published key proof. */
@@ -59,7 +61,7 @@ final class KeyVerifyCommand extends Subcommand {
           "Accept keys from this generation of the master secret on. Default: only the latest,"
               + " because an older one may have been stolen. With a pinned cluster key, this option makes"
               + " the chain and the members unnecessary.")
-  private Integer minGeneration;
+  private Optional<Integer> minGeneration;
 
   @Option(
       names = "--measurement",
@@ -82,14 +84,13 @@ final class KeyVerifyCommand extends Subcommand {
       names = "--root",
       paramLabel = "SHA256",
       description = "The root certificate of attestations, for emulated enclaves. Default: AWS's.")
-  private String root;
+  private Optional<String> root;
 
-  @Mixin private ClusterOptions cluster;
-  @Mixin private PinOption pin;
+  @Mixin private PinnedClusterOptions cluster;
 
   @Override
   protected ExitCode run() {
-    if (root != null && measurements.isEmpty()) {
+    if (root.isPresent() && measurements.isEmpty()) {
       throw new ToolException("--root has no effect without --measurement");
     }
     if (!originMeasurements.isEmpty() && measurements.isEmpty()) {
@@ -97,7 +98,7 @@ final class KeyVerifyCommand extends Subcommand {
           OriginCheck.IMAGES + " requires --measurement with the running image");
     }
     if (measurements.isEmpty()) {
-      output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
+      progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
     }
     PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
     AppKeyStatement statement = key.statement();
@@ -108,35 +109,33 @@ final class KeyVerifyCommand extends Subcommand {
           statement.policyHash().equals(Optional.of(expected.hash())),
           "the key does not have the policy in " + policyFile);
     }
-    Optional<Wallet> pinned = pin.ofChecked(cluster);
+    Optional<Wallet> pinned = cluster.checkedPin();
     pinned.ifPresent(clusterKey -> requireSigner(key, clusterKey));
-    AcceptedGenerations generations = new AcceptedGenerations(Optional.ofNullable(minGeneration));
+    AcceptedGenerations generations = new AcceptedGenerations(minGeneration);
     Optional<String> tooOld = generations.objection(statement.generation());
     PublishedKey.require(tooOld.isEmpty(), tooOld.orElse(""));
 
-    if (pinned.isPresent() && minGeneration == null && measurements.isEmpty()) {
+    if (pinned.isPresent() && minGeneration.isEmpty() && measurements.isEmpty()) {
       requireProvider();
     }
 
     ObjectNode json = json(key);
     List<String> grounds = new ArrayList<>();
-    pinned.ifPresent(clusterKey -> grounds.add(pin.describe(cluster) + " signed it"));
+    pinned.ifPresent(clusterKey -> grounds.add(cluster.describePin() + " signed it"));
     // With a pin, only the latest generation and the image are left for the members to tell.
-    if (pinned.isEmpty() || minGeneration == null || !measurements.isEmpty()) {
+    if (pinned.isEmpty() || minGeneration.isEmpty() || !measurements.isEmpty()) {
       grounds.addAll(askMembers(key, generations, json));
     }
-    output()
-        .result(
-            json,
-            () -> {
-              output().line("The proof is valid: " + String.join(", and ", grounds) + ".");
-              key.describe(output());
-              if (json.has("origin")) {
-                output()
-                    .line("Origin of the master secret: " + json.get("origin").asString("") + ".");
-              }
-            });
+    output().result(json, () -> print(key, grounds, json));
     return ExitCode.OK;
+  }
+
+  private void print(PublishedKey key, List<String> grounds, JsonNode json) {
+    output().line("The proof is valid: " + String.join(", and ", grounds) + ".");
+    key.describe(output());
+    if (json.has("origin")) {
+      output().line("Origin of the master secret: " + json.get("origin").asString("") + ".");
+    }
   }
 
   /** A user who has a pin and no settings probably wants to verify without a network. */
@@ -154,29 +153,19 @@ final class KeyVerifyCommand extends Subcommand {
   private static void requireSigner(PublishedKey key, Wallet clusterKey) {
     PublishedKey.require(
         key.signer().equals(clusterKey),
-        "it is signed by "
-            + key.signer()
-            + ", not by the pinned cluster key "
-            + clusterKey
-            + ". After a rotation, get the new cluster key from a source that you trust");
+        ("it is signed by %s, not by the pinned cluster key %s. After a rotation, get the new"
+                + " cluster key from a source that you trust")
+            .formatted(key.signer(), clusterKey));
   }
 
   /** Returns the reasons to accept the proof, and adds what the members said to {@code json}. */
   private List<String> askMembers(
       PublishedKey key, AcceptedGenerations generations, ObjectNode json) {
     Optional<ImageRequirement> image =
-        Optional.of(measurements)
-            .filter(given -> !given.isEmpty())
-            .map(
-                given ->
-                    ImageRequirement.parse(
-                        given,
-                        originMeasurements,
-                        Optional.ofNullable(root),
-                        cluster.authorities()));
+        measurements.isEmpty() ? Optional.empty() : Optional.of(requiredImage());
     Endorsements endorsements;
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      endorsements = ProofVerifier.verify(key, generations, cluster, nodes);
+      endorsements = Endorsements.verify(key, generations, cluster, nodes);
     }
     json.put("latest_generation", endorsements.latestGeneration())
         .put("endorsements", endorsements.supporters().size())
@@ -194,6 +183,14 @@ final class KeyVerifyCommand extends Subcommand {
       throw origin.isUndecided() ? Endorsements.undecided(reason) : PublishedKey.invalid(reason);
     }
     return List.of(endorsements.toString(), "the endorser " + witness.node() + " proves the image");
+  }
+
+  private ImageRequirement requiredImage() {
+    String origin = originMeasurements.isEmpty() ? "" : ", " + OriginCheck.IMAGES;
+    return parsed(
+        "--measurement" + origin + " or --root is invalid",
+        () ->
+            ImageRequirement.parse(measurements, originMeasurements, root, cluster.authorities()));
   }
 
   /** Contains only what was verified, and no other member of the file. */

@@ -1,11 +1,10 @@
 package io.novakms.cli.keys;
 
-import static java.util.Map.entry;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The meaning of parameters and members in common contracts: ERC-20, ERC-721, EIP-2612, EIP-3009,
@@ -53,71 +52,60 @@ final class KnownContracts {
           "increaseAllowance",
           "setApprovalForAll");
 
-  private static final String V2_SWAP = "(uint256,uint256,address[],address,uint256)";
-  private static final String MODULE_CALL = "(address,uint256,bytes,uint8)";
-  private static final String MODULE_NAMES = "to value data operation";
-  private static final String V2_INPUT = "amountIn amountOutMinimum path to deadline";
+  /** Each line has a signature, and then the names of its parameters or of its only tuple. */
+  private static final String FUNCTIONS =
+      """
+      transfer(address,uint256) to amount
+      transferFrom(address,address,uint256) from to amount
+      safeTransferFrom(address,address,uint256) from to id
+      approve(address,uint256) spender amount
+      increaseAllowance(address,uint256) spender amount
+      setApprovalForAll(address,bool) spender approved
+      approve(address,address,uint160,uint48) token spender amount expiration
+      swapExactTokensForTokens(uint256,uint256,address[],address,uint256) \
+        amountIn amountOutMinimum path to deadline
+      swapExactTokensForTokens(uint256,uint256,address[],address) amountIn amountOutMinimum path to
+      swapTokensForExactTokens(uint256,uint256,address[],address) amountOut amountInMaximum path to
+      exchange(int128,int128,uint256,uint256) i j amountIn amountOutMinimum
+      swapExactTokensForETH(uint256,uint256,address[],address,uint256) \
+        amountIn amountOutMinimum path to deadline
+      swapTokensForExactTokens(uint256,uint256,address[],address,uint256) \
+        amountOut amountInMaximum path to deadline
+      swapExactETHForTokens(uint256,address[],address,uint256) amountOutMinimum path to deadline
+      exactInputSingle((address,address,uint24,address,uint256,uint256,uint160)) \
+        tokenIn tokenOut fee recipient amountIn amountOutMinimum priceLimit
+      exactInputSingle((address,address,uint24,address,uint256,uint256,uint256,uint160)) \
+        tokenIn tokenOut fee recipient deadline amountIn amountOutMinimum priceLimit
+      exactOutputSingle((address,address,uint24,address,uint256,uint256,uint160)) \
+        tokenIn tokenOut fee recipient amountOut amountInMaximum priceLimit
+      exactOutputSingle((address,address,uint24,address,uint256,uint256,uint256,uint160)) \
+        tokenIn tokenOut fee recipient deadline amountOut amountInMaximum priceLimit
+      exactInput((bytes,address,uint256,uint256)) path recipient amountIn amountOutMinimum
+      exactInput((bytes,address,uint256,uint256,uint256)) \
+        path recipient deadline amountIn amountOutMinimum
+      multicall(uint256,bytes[]) deadline calls
+      withdrawDepositTo(address,uint256) to amount
+      execute(address,uint256,bytes) to value data
+      executeUserOp(address,uint256,bytes,uint8) to value data operation
+      executeUserOpWithErrorString(address,uint256,bytes,uint8) to value data operation
+      execTransactionFromModule(address,uint256,bytes,uint8) to value data operation
+      execTransactionFromModuleReturnData(address,uint256,bytes,uint8) to value data operation
+      executeBatch((address,uint256,bytes)[]) to value data
+      execTransaction(address,uint256,bytes,uint8,uint256,uint256,uint256,address,address,bytes) \
+        to value data operation safeTxGas baseGas gasPrice gasToken refundReceiver signatures
+      """;
 
-  private static final Map<String, String> PARAMETERS =
-      Map.ofEntries(
-          entry("transfer(address,uint256)", "to amount"),
-          entry("transferFrom(address,address,uint256)", "from to amount"),
-          entry("safeTransferFrom(address,address,uint256)", "from to id"),
-          entry("approve(address,uint256)", "spender amount"),
-          entry("increaseAllowance(address,uint256)", "spender amount"),
-          entry("setApprovalForAll(address,bool)", "spender approved"),
-          entry("approve(address,address,uint160,uint48)", "token spender amount expiration"),
-          entry("swapExactTokensForTokens" + V2_SWAP, V2_INPUT),
-          entry(
-              "swapExactTokensForTokens(uint256,uint256,address[],address)",
-              "amountIn amountOutMinimum path to"),
-          entry(
-              "swapTokensForExactTokens(uint256,uint256,address[],address)",
-              "amountOut amountInMaximum path to"),
-          entry("exchange(int128,int128,uint256,uint256)", "i j amountIn amountOutMinimum"),
-          entry("swapExactTokensForETH" + V2_SWAP, V2_INPUT),
-          entry("swapTokensForExactTokens" + V2_SWAP, "amountOut amountInMaximum path to deadline"),
-          entry(
-              "swapExactETHForTokens(uint256,address[],address,uint256)",
-              "amountOutMinimum path to deadline"),
-          entry(
-              "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))",
-              "tokenIn tokenOut fee recipient amountIn amountOutMinimum priceLimit"),
-          entry(
-              "exactInputSingle((address,address,uint24,address,uint256,uint256,uint256,uint160))",
-              "tokenIn tokenOut fee recipient deadline amountIn amountOutMinimum priceLimit"),
-          entry(
-              "exactOutputSingle((address,address,uint24,address,uint256,uint256,uint160))",
-              "tokenIn tokenOut fee recipient amountOut amountInMaximum priceLimit"),
-          entry(
-              "exactOutputSingle((address,address,uint24,address,uint256,uint256,uint256,uint160))",
-              "tokenIn tokenOut fee recipient deadline amountOut amountInMaximum priceLimit"),
-          entry(
-              "exactInput((bytes,address,uint256,uint256))",
-              "path recipient amountIn amountOutMinimum"),
-          entry(
-              "exactInput((bytes,address,uint256,uint256,uint256))",
-              "path recipient deadline amountIn amountOutMinimum"),
-          entry("multicall(uint256,bytes[])", "deadline calls"),
-          entry("withdrawDepositTo(address,uint256)", "to amount"),
-          entry("execute(address,uint256,bytes)", "to value data"),
-          entry("executeUserOp" + MODULE_CALL, MODULE_NAMES),
-          entry("executeUserOpWithErrorString" + MODULE_CALL, MODULE_NAMES),
-          entry("execTransactionFromModule" + MODULE_CALL, MODULE_NAMES),
-          entry("execTransactionFromModuleReturnData" + MODULE_CALL, MODULE_NAMES),
-          entry("executeBatch((address,uint256,bytes)[])", "to value data"),
-          entry(
-              "execTransaction(address,uint256,bytes,uint8,uint256,uint256,uint256,address,"
-                  + "address,bytes)",
-              "to value data operation safeTxGas baseGas gasPrice gasToken refundReceiver"
-                  + " signatures"));
+  private static final Map<String, List<String>> PARAMETERS =
+      FUNCTIONS
+          .lines()
+          .map(line -> List.of(line.split(" +")))
+          .collect(Collectors.toMap(List::getFirst, words -> words.subList(1, words.size())));
 
   private KnownContracts() {}
 
   /** Returns the names of a function's parameters, or of its only tuple; empty if unknown. */
   static List<String> parameterNames(String signature) {
-    String names = PARAMETERS.get(signature);
-    return names == null ? List.of() : List.of(names.split(" "));
+    return PARAMETERS.getOrDefault(signature, List.of());
   }
 
   /** Returns the names of the halves of the {@code bytes32} member {@code name}; "" if unknown. */
@@ -156,7 +144,7 @@ final class KnownContracts {
     if (action.named(Set.of("to")).size() != 1) {
       return false;
     }
-    boolean isListed = action.named("to").filter(to -> !to.listed().isEmpty()).isPresent();
+    boolean isListed = action.has("to", to -> !to.listed().isEmpty());
     Optional<Slot> data = action.named("data");
     if (data.isEmpty()) {
       return isListed && action.name().matches("transfer|withdrawDepositTo|.*WithAuthorization");
@@ -164,7 +152,7 @@ final class KnownContracts {
     // The transaction of a smart account.
     return data.get().listed().equals(List.of("0x"))
         ? isListed
-        : action.named("value").filter(Slot::isZero).isPresent()
+        : action.has("value", Slot::isZero)
             && data.get().call().filter(KnownContracts::paysOnlyListed).isPresent();
   }
 

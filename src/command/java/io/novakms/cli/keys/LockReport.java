@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.KeyUseText;
 import io.novakms.cli.Output;
 import io.novakms.keys.AppLocks;
@@ -50,21 +51,17 @@ record LockReport(JsonNode json) {
   }
 
   /** Ends the command unless every member has confirmed the change. */
-  LockReport requireConfirmed() {
+  void requireConfirmed() {
     if (!isConfirmed()) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,
           "members_pending",
           "The change is stored, but these members have not confirmed it, and may not follow it"
               + " yet: "
-              + json.path("pending")
-                  .valueStream()
-                  .map(value -> value.asString(""))
-                  .collect(Collectors.joining(", "))
+              + Json.joined(json.path("pending"))
               + ". Bring them back or remove them ('nova-kms cluster status'), and repeat this"
               + " command");
     }
-    return this;
   }
 
   /** Ends the command if {@code remaining} locks prevent what the user asked for. */
@@ -79,9 +76,10 @@ record LockReport(JsonNode json) {
     }
   }
 
-  /** Prints the response, or as text {@code lines}. */
+  /** Ends the command unless every member has confirmed the change, and otherwise prints it. */
   ExitCode print(Output output, List<String> lines) {
-    output.result(json, () -> lines.forEach(output::line));
+    requireConfirmed();
+    output.result(json, lines);
     return ExitCode.OK;
   }
 }

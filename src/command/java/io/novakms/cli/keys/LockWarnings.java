@@ -1,7 +1,6 @@
 package io.novakms.cli.keys;
 
 import io.novakms.policy.Budget;
-import io.novakms.policy.Constraint;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
@@ -31,11 +30,9 @@ final class LockWarnings {
   static List<String> of(Policy policy) {
     LockWarnings found = new LockWarnings(policy);
     for (Rule rule : policy.rules()) {
-      found
-          .defect(rule)
-          .ifPresentOrElse(
-              defect -> found.warnings.add(rule.path() + " " + defect),
-              () -> found.usable.add(rule));
+      Optional<String> defect = found.defect(rule);
+      defect.ifPresentOrElse(
+          why -> found.warnings.add(rule.path() + " " + why), () -> found.usable.add(rule));
     }
     found.usable.stream()
         .flatMap(rule -> ForkEffects.warning(policy, rule).stream())
@@ -80,10 +77,7 @@ final class LockWarnings {
     Stream<String> overBudget =
         action
             .all()
-            .filter(
-                slot ->
-                    slot.constraint() instanceof Constraint.Range range
-                        && exceedsBudget(slot.lowest(), range.charge()))
+            .filter(slot -> exceedsBudget(slot.lowest(), slot.charges()))
             .map(slot -> "has a 'min' in " + slot.subject() + " that never fits its budget.");
     return Stream.concat(zero, overBudget);
   }
@@ -98,7 +92,10 @@ final class LockWarnings {
   private void checkExits() {
     List<Rule> exits = usable.stream().filter(LockWarnings::isExit).toList();
     if (exits.isEmpty()) {
-      boolean handsOver = actions().anyMatch(action -> action.name().equals("transferOwnership"));
+      boolean handsOver =
+          usable.stream()
+              .flatMap(rule -> Action.allOf(rule).stream())
+              .anyMatch(action -> action.name().equals("transferOwnership"));
       warnings.add(
           "There is no evident way to move funds out: "
               + (handsOver
@@ -143,22 +140,17 @@ final class LockWarnings {
     }
     Set<String> locked = HeldTokens.of(usable);
     exits.forEach(rule -> HeldTokens.transferredBy(rule).forEach(locked::remove));
-    locked.forEach(
-        token ->
-            warnings.add(
-                ("There is no way out for the token %s, which the key holds. Add a rule without a"
-                        + " nonce limit that transfers it to a recovery address.")
-                    .formatted(token)));
-  }
-
-  private Stream<Action> actions() {
-    return usable.stream().flatMap(rule -> Action.allOf(rule).stream());
+    for (String token : locked) {
+      warnings.add(
+          ("There is no way out for the token "
+                  + token
+                  + ", which the key holds. Add a rule without")
+              + " a nonce limit that transfers it to a recovery address.");
+    }
   }
 
   private static Stream<TransactionRule> transactions(List<Rule> rules) {
-    return rules.stream()
-        .filter(TransactionRule.class::isInstance)
-        .map(TransactionRule.class::cast);
+    return HeldTokens.transactions(rules).stream();
   }
 
   private static boolean isExit(Rule rule) {
@@ -172,7 +164,7 @@ final class LockWarnings {
     return KnownContracts.movesTokens(action)
         ? amounts.isEmpty() || hasAmount
         // The transaction of a smart account.
-        : action.named("data").filter(data -> hasAmount || data.isFree()).isPresent();
+        : action.has("data", data -> hasAmount || data.isFree());
   }
 
   static boolean sendsValue(TransactionRule rule) {

@@ -4,7 +4,6 @@ import static io.novakms.cli.keys.KnownContracts.AMOUNTS;
 import static io.novakms.cli.keys.KnownContracts.COUNTERPARTIES;
 import static io.novakms.cli.keys.KnownContracts.SWAP_OUTPUTS;
 
-import io.novakms.policy.Constraint;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import io.novakms.policy.TypedDataRule;
@@ -16,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds the ways in which a compromised app could lose funds through one action. A value that can
@@ -63,16 +63,17 @@ final class LossWarnings {
   }
 
   private void checkSafe() {
-    if (!action.named(Set.of("data", "refundReceiver")).isEmpty() && canBeAboveZero("operation")) {
+    if (!action.named(Set.of("data", "refundReceiver")).isEmpty()
+        && action.has("operation", slot -> !slot.isZero())) {
       warnings.add(
           "with an 'operation' other than 0. A delegatecall can take over the Safe. Give it"
               + " {\"max\": 0}.");
     }
-    if (action.named("refundReceiver").isEmpty()) {
+    if (!action.has("refundReceiver")) {
       return;
     }
     judged.addAll(List.of("gasToken", "refundReceiver"));
-    if (canBeAboveZero("gasPrice")) {
+    if (action.has("gasPrice", slot -> !slot.isZero())) {
       warnings.add(
           "with a refund, which can pay any amount of any token to anyone. Give 'gasPrice'"
               + " {\"max\": 0}.");
@@ -86,7 +87,7 @@ final class LossWarnings {
     judged.addAll(UserOperations.PACKED);
     UserOperations.warning(action).ifPresent(warnings::add);
     judged.add("paymasterAndData");
-    if (action.named("paymasterAndData").filter(Slot::isFree).isPresent()) {
+    if (action.has("paymasterAndData", Slot::isFree)) {
       warnings.add(
           "with any paymaster. One that the account has approved can take its tokens as a fee.");
     }
@@ -97,27 +98,24 @@ final class LossWarnings {
     if (!(rule instanceof TypedDataRule) || paysOnlyListed && rule.budgets().isEmpty()) {
       return;
     }
-    action.named(KnownContracts.DEADLINES).stream()
-        .filter(Slot::isUnlimited)
-        .filter(slot -> slot.range().flatMap(Constraint.Range::maxSecondsAhead).isEmpty())
-        .forEach(
-            slot ->
-                warnings.add(
-                    ("with any deadline, so its holder can collect signatures for years and use them"
-                            + " at once. Give %s a 'max_seconds_ahead'.")
-                        .formatted(slot.subject())));
+    for (Slot slot : action.named(KnownContracts.DEADLINES)) {
+      if (!slot.limitsTime()) {
+        warnings.add(
+            "with any deadline, so its holder can collect signatures for years and use them at once."
+                + (" Give " + slot.subject() + " a 'max_seconds_ahead'."));
+      }
+    }
   }
 
   private void checkHyperliquid() {
-    if (action.name().equals("Agent")
-        && action.named("connectionId").filter(Slot::isFree).isPresent()) {
+    if (action.name().equals("Agent") && action.has("connectionId", Slot::isFree)) {
       judged.add("connectionId");
       warnings.add(
           "with an opaque hash. On Hyperliquid it signs vault transfers as well as orders, and no"
               + " policy can tell them apart.");
     }
     if (action.name().equals("HyperliquidTransaction:ConvertToMultiSigUser")
-        && action.named("signers").filter(Slot::isFree).isPresent()) {
+        && action.has("signers", Slot::isFree)) {
       warnings.add("with any 'signers', who then control the account. List them in 'one_of'.");
     }
   }
@@ -137,19 +135,16 @@ final class LossWarnings {
     } else {
       boolean isSwap = name.matches(".*swap(?!owner).*|exact(in|out)put.*|exchange(_.*)?");
       // Among unknown parameters, only one with nothing but a lower bound looks like an output.
-      hasMinimum =
-          !isSwap
-              || action
-                  .all()
-                  .anyMatch(
-                      one -> isMeaningful(one) && one.highest().isEmpty() && !one.isCharged());
+      Predicate<Slot> isOutput =
+          one -> isMeaningful(one) && one.highest().isEmpty() && !one.isCharged();
+      hasMinimum = !isSwap || action.all().anyMatch(isOutput);
     }
     if (!hasMinimum) {
       warnings.add(
           "without a meaningful minimum, so a swap can lose its whole input. Give the output a"
               + " 'min_ratio' of the input, at the worst price that you accept.");
     }
-    if (!outputs.isEmpty() && action.named("fee").filter(Slot::isFree).isPresent()) {
+    if (!outputs.isEmpty() && action.has("fee", Slot::isFree)) {
       warnings.add(
           "in any pool, including a thin one that a thief has priced. List the pools' fees in"
               + " 'one_of'.");
@@ -201,10 +196,6 @@ final class LossWarnings {
     return atom.is(Atom.Kind.FIXED_BYTES) && atom.bytes() == HASH_BYTES
         ? "with an opaque hash in %s, which can stand for any request.".formatted(subject)
         : "";
-  }
-
-  private boolean canBeAboveZero(String name) {
-    return action.named(name).filter(slot -> !slot.isZero()).isPresent();
   }
 
   private static boolean sendsUnlimitedValue(Rule rule) {

@@ -42,11 +42,9 @@ final class OperationWarnings {
   /** A gas limit of an operation, with the recipe's option and the result of a low value. */
   private record Limit(String member, String option, GasNeeds.Need need, String result) {
     Optional<String> warning(Action operation, BigInteger needed) {
+      String text = "A '%s' of %s %s. Allow at least %s (%s).";
       return below(operation, member, needed)
-          .map(
-              gas ->
-                  "A '%s' of %s %s. Allow at least %s (%s)."
-                      .formatted(member, gas, result, need.afterFork(), option));
+          .map(gas -> text.formatted(member, gas, result, need.afterFork(), option));
     }
   }
 

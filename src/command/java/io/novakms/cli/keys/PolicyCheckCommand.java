@@ -15,6 +15,7 @@ import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,17 +114,13 @@ final class PolicyCheckCommand extends Subcommand {
     explanation.forEach(json.putArray("explanation")::add);
     warnings.forEach(json.putArray("warnings")::add);
     verdict.ifPresent(result -> result.writeTo(json));
-    Output output = output();
-    output.result(
-        json,
-        () -> {
-          explanation.forEach(output::line);
-          warnings.forEach(warning -> output.line("Warning: " + warning));
-          output.line("Policy hash: " + policy.hash());
-          verdict.ifPresent(result -> output.line(result.text()));
-        });
+    List<String> lines = new ArrayList<>(explanation);
+    warnings.forEach(warning -> lines.add("Warning: " + warning));
+    lines.add("Policy hash: " + policy.hash());
+    verdict.ifPresent(result -> lines.add(result.text()));
+    output().result(json, lines);
     boolean isDenied = verdict.flatMap(Verdict::denial).isPresent();
-    return isDenied || isStrict && !warnings.isEmpty() ? ExitCode.REFUSED : ExitCode.OK;
+    return ExitCode.okIf(!isDenied && (!isStrict || warnings.isEmpty()));
   }
 
   private TokenUnits tokens() {

@@ -34,11 +34,6 @@ final class PolicyDraft {
     this.maxFee = maxFee;
   }
 
-  /** Adds a budget for any 24 hours. */
-  void budget(String name, BigInteger perDay) {
-    budget(name, perDay, Duration.ofDays(1));
-  }
-
   void budget(String name, BigInteger max, Duration window) {
     budgets.putObject(name).put("max", max.toString()).put("seconds", window.toSeconds());
   }

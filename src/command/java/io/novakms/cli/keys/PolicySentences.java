@@ -1,5 +1,6 @@
 package io.novakms.cli.keys;
 
+import io.novakms.model.Plural;
 import io.novakms.policy.AbiValue;
 import io.novakms.policy.Attested;
 import io.novakms.policy.Budget;
@@ -16,6 +17,7 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.StringNode;
 
@@ -25,27 +27,22 @@ final class PolicySentences {
   static final int UNLIMITED_BITS = 128;
 
   private static final int MAX_DATE_BITS = 37;
+  private static final String ANY_CALLER = "Every version of the app may use the key.";
 
   private PolicySentences() {}
 
-  /** Returns one paragraph on the callers, one per budget and rule, and one on everything else. */
-  static List<String> of(Policy policy) {
-    return of(policy, TokenUnits.WELL_KNOWN);
-  }
-
-  /** Also states worst prices in whole units of {@code tokens}. */
+  /**
+   * Returns one paragraph on the callers, one per budget and rule, and one on everything else. It
+   * states worst prices in whole units of {@code tokens}.
+   */
   static List<String> of(Policy policy, TokenUnits tokens) {
     List<String> text = new ArrayList<>();
-    text.add(
-        policy
-            .callers()
-            .map(PolicySentences::callers)
-            .orElse("Every version of the app may use the key."));
+    text.add(policy.callers().map(PolicySentences::callers).orElse(ANY_CALLER));
     policy.budgets().forEach(budget -> text.add(budget(budget)));
     policy.rules().forEach(rule -> text.add(rule(rule)));
     text.add(
         policy.rules().isEmpty() ? "The key may sign anything." : "The key signs nothing else.");
-    text.addAll(WorstCases.of(policy, tokens));
+    text.addAll(new WorstCases(policy, tokens).sentences());
     return text.stream().map(SignedText::shown).toList();
   }
 
@@ -75,8 +72,7 @@ final class PolicySentences {
 
   private static String budget(Budget budget) {
     return "The budget '%s' allows charges of at most %s in total within %s."
-        .formatted(
-            budget.name(), budget.max(), duration(BigInteger.valueOf(budget.window().toSeconds())));
+        .formatted(budget.name(), budget.max(), window(budget));
   }
 
   private static String rule(Rule rule) {
@@ -122,17 +118,13 @@ final class PolicySentences {
   }
 
   private static String nonces(NonceLimit limit) {
-    String growth =
-        limit
-            .growth()
-            .map(
-                rising ->
-                    ", plus one every %s since %s; an unused allowance accumulates"
-                        .formatted(
-                            duration(rising.everySeconds()).replaceFirst("^1 ", ""),
-                            date(rising.since())))
-            .orElse(", and that limit never rises");
-    return "Its nonce may be at most " + limit.base() + growth + ".";
+    String start = "Its nonce may be at most " + limit.base();
+    if (limit.growth().isEmpty()) {
+      return start + ", and that limit never rises.";
+    }
+    String interval = duration(limit.growth().get().everySeconds()).replaceFirst("^1 ", "");
+    return "%s, plus one every %s since %s; an unused allowance accumulates."
+        .formatted(start, interval, date(limit.growth().get().since()));
   }
 
   private static String typedData(TypedDataRule rule) {
@@ -152,43 +144,34 @@ final class PolicySentences {
   private static String slot(Slot slot) {
     String subject =
         " " + Character.toUpperCase(slot.subject().charAt(0)) + slot.subject().substring(1);
-    Constraint constraint = slot.constraint();
-    if (slot.isFree()) {
-      return subject + " can be anything.";
-    }
-    if (constraint instanceof Constraint.Range range) {
-      return subject + range(range) + ".";
-    }
-    if (constraint instanceof Constraint.OneOf oneOf) {
-      List<String> values = oneOf.values().stream().map(one -> listed(one, slot.type())).toList();
-      return subject + " must be " + alternatives(values) + ".";
-    }
-    if (constraint instanceof Constraint.Call nested) {
-      String function = nested.call().function().text();
-      return subject + " must call " + function + "." + slots(slot.call().orElseThrow().slots());
-    }
-    if (constraint instanceof Constraint.Items && slot.type() instanceof ValueType.Array) {
-      String size = count(BigInteger.valueOf(slot.parts().size()), "element");
-      return subject + " must have exactly " + size + "." + slots(slot.parts());
-    }
-    return slots(slot.parts());
+    return switch (slot.constraint()) {
+      case Constraint.Any _ -> subject + " can be anything.";
+      case Constraint.Range range -> subject + range(range) + ".";
+      case Constraint.OneOf oneOf -> {
+        List<String> values = oneOf.values().stream().map(one -> listed(one, slot.type())).toList();
+        yield subject + " must be " + alternatives(values) + ".";
+      }
+      case Constraint.Call nested -> {
+        String function = nested.call().function().text();
+        yield subject + " must call " + function + "." + slots(slot.call().orElseThrow().slots());
+      }
+      case Constraint.Items _ when slot.type() instanceof ValueType.Array -> {
+        String size = Plural.of(slot.parts().size(), "element");
+        yield subject + " must have exactly " + size + "." + slots(slot.parts());
+      }
+      default -> slots(slot.parts());
+    };
   }
 
   private static String range(Constraint.Range range) {
     List<String> conditions = new ArrayList<>();
     range.min().ifPresent(min -> conditions.add(" must be at least " + min));
     range.max().ifPresent(max -> conditions.add(" must be at most " + max));
-    range
-        .maxSecondsAhead()
-        .ifPresent(
-            seconds -> conditions.add(" must be a time at most " + duration(seconds) + " ahead"));
-    range
-        .minRatio()
-        .ifPresent(
-            ratio ->
-                conditions.add(
-                    " must be at least %s/%s of value %s in the same list"
-                        .formatted(ratio.times(), ratio.per(), ratio.of() + 1)));
+    Optional<String> ahead = range.maxSecondsAhead().map(PolicySentences::duration);
+    ahead.ifPresent(time -> conditions.add(" must be a time at most " + time + " ahead"));
+    Optional<String> share =
+        range.minRatio().map(min -> min.times() + "/" + min.per() + " of value " + (min.of() + 1));
+    share.ifPresent(min -> conditions.add(" must be at least " + min + " in the same list"));
     if (!range.charge().isEmpty()) {
       conditions.add(" is charged to " + names(range.charge()));
     }
@@ -218,7 +201,12 @@ final class PolicySentences {
         : Instant.ofEpochSecond(unixSeconds.longValue()).toString();
   }
 
-  static String duration(BigInteger seconds) {
+  /** Returns the time within which a budget counts, such as "1 day". */
+  static String window(Budget budget) {
+    return duration(BigInteger.valueOf(budget.window().toSeconds()));
+  }
+
+  private static String duration(BigInteger seconds) {
     for (Unit unit :
         List.of(new Unit("day", 86_400), new Unit("hour", 3600), new Unit("minute", 60))) {
       BigInteger[] parts = seconds.divideAndRemainder(BigInteger.valueOf(unit.seconds()));

@@ -1,6 +1,7 @@
 package io.novakms.cli.keys;
 
 import io.novakms.policy.Attested;
+import io.novakms.policy.Budget;
 import io.novakms.policy.NonceLimit;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
@@ -9,11 +10,11 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds hazards in a policy. It can't know what a contract really does, so a policy without
@@ -30,7 +31,12 @@ final class PolicyWarnings {
 
   static List<String> of(Policy policy) {
     List<String> warnings = new ArrayList<>(LockWarnings.of(policy));
+    // These name no rule, and several rules may have the same one.
+    Set<String> shared = new LinkedHashSet<>();
     for (Rule rule : policy.rules()) {
+      shared.addAll(AddressWarnings.of(rule));
+      shared.addAll(SwapWarnings.of(rule));
+      shared.addAll(OperationWarnings.of(rule));
       for (Action action : Action.allOf(rule)) {
         String start = rule.path() + " allows " + action.name() + " ";
         LossWarnings.of(rule, action).forEach(clause -> warnings.add(start + clause));
@@ -44,23 +50,16 @@ final class PolicyWarnings {
             .ifPresent(clause -> warnings.add(rule.path() + " has a 'since' " + clause));
       }
     }
-    policy.rules().stream()
-        .flatMap(
-            rule ->
-                Stream.of(
-                    AddressWarnings.of(rule), SwapWarnings.of(rule), OperationWarnings.of(rule)))
-        .flatMap(List::stream)
-        .distinct()
-        .forEach(warnings::add);
-    policy.budgets().stream()
-        .filter(budget -> mixesTokens(policy, budget.name()))
-        .forEach(
-            budget ->
-                warnings.add(
-                    "policy.budgets."
-                        + budget.name()
-                        + " adds up amounts of different tokens, whose units can differ"
-                        + " greatly. Give each token its own budget."));
+    warnings.addAll(shared);
+    for (Budget budget : policy.budgets()) {
+      if (mixesTokens(policy, budget.name())) {
+        warnings.add(
+            ("policy.budgets."
+                    + budget.name()
+                    + " adds up amounts of different tokens, whose units")
+                + " can differ greatly. Give each token its own budget.");
+      }
+    }
     policy.attested().flatMap(PolicyWarnings::signers).ifPresent(warnings::add);
     return warnings;
   }

@@ -1,6 +1,7 @@
 package io.novakms.cli.keys;
 
 import io.novakms.config.Pem;
+import io.novakms.crypto.P384;
 import io.novakms.model.Hex;
 import io.novakms.proof.AppKeyStatement;
 

@@ -120,7 +120,7 @@ record PublishedKey(
     rows.add(List.of("cluster key", signer.address()));
     output.table(rows);
     if (policy.isPresent()) {
-      PolicySentences.of(policy.get()).forEach(output::line);
+      PolicySentences.of(policy.get(), TokenUnits.WELL_KNOWN).forEach(output::line);
       PolicyWarnings.of(policy.get()).forEach(warning -> output.line("Warning: " + warning));
     } else if (statement.policyHash().isPresent()) {
       output.line("The policy is not included, so what the key may sign is unknown.");
@@ -136,6 +136,6 @@ record PublishedKey(
   }
 
   static CommandException invalid(String reason) {
-    return new CommandException(ExitCode.REFUSED, "The proof is not valid: " + reason);
+    return CommandException.refused("The proof is not valid: " + reason);
   }
 }

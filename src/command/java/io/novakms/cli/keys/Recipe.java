@@ -1,15 +1,14 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.ExitCode;
-import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.config.TypedText;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Policy;
-import io.novakms.tool.ToolException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,14 +33,14 @@ abstract class Recipe extends Subcommand {
       required = true,
       paramLabel = "ADDRESS",
       description = "The ERC-20 token that the key spends.")
-  private Wallet token;
+  Wallet token;
 
   @Option(
       names = "--decimals",
       required = true,
       paramLabel = "N",
       description = "The token's decimals(), such as 6 for USDC on Base.")
-  private int decimals;
+  int decimals;
 
   @Mixin private final BudgetOptions budgets = new BudgetOptions();
 
@@ -51,7 +50,7 @@ abstract class Recipe extends Subcommand {
       paramLabel = "ADDRESS",
       description =
           "The address to which it can send funds outside the budget, such as your multisig.")
-  private Wallet recovery;
+  Wallet recovery;
 
   @Option(
       names = "--max-fee",
@@ -108,10 +107,10 @@ abstract class Recipe extends Subcommand {
     Policy policy = Policy.parse(json);
     List<String> warnings = warnings(policy);
     require(acceptsWarnings || warnings.isEmpty(), refusal(warnings));
-    Output output = output();
-    output.result(json, () -> output.bytes(draft.text().getBytes(StandardCharsets.UTF_8)));
-    WorstCases.of(policy, tokens).forEach(output::progress);
-    warnings.forEach(warning -> output.progress("Warning: " + warning));
+
+    output().result(json, () -> output().verbatim(draft.text()));
+    new WorstCases(policy, tokens).sentences().forEach(this::progress);
+    warnings.forEach(warning -> progress("Warning: " + warning));
     return ExitCode.OK;
   }
 
@@ -123,11 +122,9 @@ abstract class Recipe extends Subcommand {
             String.join(" and ", options) + " name the same address, so the key can't do its job.");
       }
     }
-    successor()
-        .map(
-            "This recipe is only for existing keys. For a new key, use 'nova-kms policy new %s'."
-                ::formatted)
-        .ifPresent(warnings::add);
+    String outdated =
+        "This recipe is only for existing keys. For a new key, use 'nova-kms policy new %s'.";
+    successor().map(outdated::formatted).ifPresent(warnings::add);
     return warnings;
   }
 
@@ -153,18 +150,6 @@ abstract class Recipe extends Subcommand {
     uses.computeIfAbsent(address, unused -> new LinkedHashSet<>()).add(option);
   }
 
-  final int decimals() {
-    return decimals;
-  }
-
-  final Wallet token() {
-    return token;
-  }
-
-  final Wallet recovery() {
-    return recovery;
-  }
-
   /** Returns the constraint on the amount of one request, which {@code option} limits. */
   final ObjectNode chargedAmount(String option, String tokens) {
     return budgets.charged(option, tokens, decimals);
@@ -188,12 +173,6 @@ abstract class Recipe extends Subcommand {
     require(units.scale() <= 0, option + " must have at most " + decimals + " decimal places");
     require(units.toBigInteger().bitLength() <= MAX_AMOUNT_BITS, option + " is too large");
     return units.toBigInteger();
-  }
-
-  static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new ToolException(otherwise);
-    }
   }
 
   /** Returns the number by which the default of {@code --max-fee} is multiplied. */

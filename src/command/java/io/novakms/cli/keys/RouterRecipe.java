@@ -5,6 +5,7 @@ import static io.novakms.cli.keys.PolicyDraft.calling;
 import static io.novakms.cli.keys.PolicyDraft.listOf;
 import static io.novakms.cli.keys.PolicyDraft.nested;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.model.Wallet;
 import picocli.CommandLine.Option;
@@ -30,30 +31,22 @@ abstract class RouterRecipe extends Recipe {
       required = true,
       paramLabel = "ADDRESS",
       description = "The ERC-20 token that the key buys.")
-  private Wallet buy;
+  Wallet buy;
 
   @Option(
       names = "--buy-decimals",
       required = true,
       paramLabel = "N",
       description = "That token's decimals().")
-  private int buyDecimals;
+  int buyDecimals;
 
   /** The constraints on a swap of {@code sold} for {@code bought}. */
   record Order(Wallet sold, Wallet bought, ObjectNode fee, ObjectNode input, ObjectNode output) {}
 
-  final Wallet buy() {
-    return buy;
-  }
-
-  final int buyDecimals() {
-    return buyDecimals;
-  }
-
   final void checkAddresses() {
-    require(!buy.equals(token()), "--buy must differ from --token");
+    require(!buy.equals(token), "--buy must differ from --token");
     require(
-        !recovery().equals(buy) && !recovery().equals(router),
+        !recovery.equals(buy) && !recovery.equals(router),
         "--recovery must be an address that you control, not a token or the router");
     use("--buy", buy);
     use("--router", router);

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 final class SafeRecipe extends SafeTxRecipe {
   @Override
   void addRules(PolicyDraft draft) {
-    addPayments(draft, PolicyDraft.oneOf(token()));
+    addPayments(draft, PolicyDraft.oneOf(token));
   }
 
   @Override

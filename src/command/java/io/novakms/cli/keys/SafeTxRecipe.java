@@ -7,6 +7,7 @@ import static io.novakms.cli.keys.PolicyDraft.nested;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
 import static io.novakms.cli.keys.PolicyDraft.transferTo;
 import static io.novakms.cli.keys.PolicyDraft.zero;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.model.Wallet;
 import picocli.CommandLine.Option;
@@ -27,12 +28,11 @@ abstract class SafeTxRecipe extends PaymentRecipe {
 
   /** Allows payments, and a way out of the Safe for ether and the tokens in {@code recoverable}. */
   final void addPayments(PolicyDraft draft, ObjectNode recoverable) {
-    require(
-        !recovery().equals(safe), "--recovery must not be the Safe that the funds should leave");
+    require(!recovery.equals(safe), "--recovery must not be the Safe that the funds should leave");
     use("--safe", safe);
-    allow(draft, oneOf(token()), zero(), nested("call", calling(TRANSFER, payee(), payment())));
-    allow(draft, recoverable, zero(), nested("call", transferTo(recovery())));
-    allow(draft, oneOf(recovery()), any(), oneOf("0x"));
+    allow(draft, oneOf(token), zero(), nested("call", calling(TRANSFER, payee(), payment())));
+    allow(draft, recoverable, zero(), nested("call", transferTo(recovery)));
+    allow(draft, oneOf(recovery), any(), oneOf("0x"));
   }
 
   /** Allows the empty transaction with which owners cancel a signed one. */
@@ -42,11 +42,8 @@ abstract class SafeTxRecipe extends PaymentRecipe {
 
   private void allow(PolicyDraft draft, ObjectNode to, ObjectNode value, ObjectNode data) {
     ObjectNode fields = draft.typedData(safe, SAFE_TX);
-    fields.set("to", to);
-    fields.set("value", value);
-    fields.set("data", data);
+    fields.set("to", to).set("value", value).set("data", data);
     // A delegatecall or a refund could move anything.
-    fields.set("operation", zero());
-    fields.set("gasPrice", zero());
+    fields.set("operation", zero()).set("gasPrice", zero());
   }
 }

@@ -44,6 +44,11 @@ record Slot(
     return highest().filter(max -> !isHuge(max)).isEmpty() && !isCharged();
   }
 
+  /** Returns whether the value, as a deadline, can't lie arbitrarily far ahead. */
+  boolean limitsTime() {
+    return !isUnlimited() || range().flatMap(Constraint.Range::maxSecondsAhead).isPresent();
+  }
+
   /** Includes the largest uint128, which is the type of most gas fields. */
   static boolean isHuge(BigInteger max) {
     return max.bitLength() >= PolicySentences.UNLIMITED_BITS;

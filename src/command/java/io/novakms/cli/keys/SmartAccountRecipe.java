@@ -10,10 +10,12 @@ import static io.novakms.cli.keys.PolicyDraft.nested;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
 import static io.novakms.cli.keys.PolicyDraft.transferTo;
 import static io.novakms.cli.keys.PolicyDraft.zero;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.cli.Output;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -111,17 +113,17 @@ final class SmartAccountRecipe extends PaymentRecipe {
   @Override
   void addRules(PolicyDraft draft) {
     require(
-        !recovery().equals(entryPoint),
+        !recovery.equals(entryPoint),
         "--recovery must be an address that you control, not the EntryPoint");
     use("--entry-point", entryPoint);
     ObjectNode gas = limitGas(draft);
     ObjectNode pay = nested("call", calling(TRANSFER, payee(), payment()));
-    ObjectNode batch = nested("each", listOf("items", oneOf(token()), zero(), pay));
-    ObjectNode tokenExit = calling(EXECUTE, any(), zero(), nested("call", transferTo(recovery())));
-    ObjectNode etherExit = calling(EXECUTE, oneOf(recovery()), any(), oneOf("0x"));
+    ObjectNode batch = nested("each", listOf("items", oneOf(token), zero(), pay));
+    ObjectNode tokenExit = calling(EXECUTE, any(), zero(), nested("call", transferTo(recovery)));
+    ObjectNode etherExit = calling(EXECUTE, oneOf(recovery), any(), oneOf("0x"));
     for (ObjectNode call :
         List.of(
-            calling(EXECUTE, oneOf(token()), zero(), pay),
+            calling(EXECUTE, oneOf(token), zero(), pay),
             calling("executeBatch((address,uint256,bytes)[])", batch),
             tokenExit,
             etherExit)) {
@@ -130,7 +132,7 @@ final class SmartAccountRecipe extends PaymentRecipe {
     // The owner can also call the account itself, which needs neither a bundler nor a budget.
     draft.exitCall(tokenExit);
     draft.exitCall(etherExit);
-    draft.exitCall(calling("withdrawDepositTo(address,uint256)", oneOf(recovery()), any()));
+    draft.exitCall(calling("withdrawDepositTo(address,uint256)", oneOf(recovery), any()));
   }
 
   @Override
@@ -165,8 +167,8 @@ final class SmartAccountRecipe extends PaymentRecipe {
     BigInteger prices = units("--gas-per-day", gasPerDay, Currency.DECIMALS).divide(totalGas);
     BigInteger price = prices.min(fee().divide(totalGas));
     require(price.signum() > 0, "--gas-per-day and --max-fee must be enough for one operation");
-    draft.budget(GAS_PRICES, prices);
-    draft.budget(OPERATIONS, operations);
+    draft.budget(GAS_PRICES, prices, Duration.ofDays(1));
+    draft.budget(OPERATIONS, operations, Duration.ofDays(1));
 
     ObjectNode fields = Output.object();
     fields.set("accountGasLimits", listOf("halves", atMost(verificationGas), atMost(callGas)));

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -18,11 +19,7 @@ final class StrayFunds {
 
   /** Returns the warnings for a policy whose rules {@code exits} move funds out. */
   static List<String> warnings(List<Rule> exits) {
-    List<TransactionRule> transactions =
-        exits.stream()
-            .filter(TransactionRule.class::isInstance)
-            .map(TransactionRule.class::cast)
-            .toList();
+    List<TransactionRule> transactions = HeldTokens.transactions(exits);
     List<TransactionRule> everyToken =
         transactions.stream().filter(StrayFunds::sendsEveryToken).toList();
     List<String> locked = new ArrayList<>();
@@ -59,20 +56,18 @@ final class StrayFunds {
 
   /** Returns a sentence on the gas price that stops every token transfer, if it is realistic. */
   private static String gasPriceLimit(List<TransactionRule> exits) {
-    return exits.stream()
-        .filter(rule -> rule.call().isPresent())
-        .map(TransactionRule::maxFee)
-        .max(Comparator.naturalOrder())
-        .filter(
-            fee -> stoppingGwei(fee, GasNeeds.TRANSFER.afterFork()).compareTo(HIGH_PRICE_GWEI) <= 0)
-        .map(
-            fee ->
-                (" Tokens also can't leave by a transaction once gas costs %s gwei, or %s gwei"
-                        + " after the Glamsterdam fork.")
-                    .formatted(
-                        stoppingGwei(fee, GasNeeds.TRANSFER.beforeFork()),
-                        stoppingGwei(fee, GasNeeds.TRANSFER.afterFork())))
-        .orElse("");
+    Optional<BigInteger> fee =
+        exits.stream()
+            .filter(rule -> rule.call().isPresent())
+            .map(TransactionRule::maxFee)
+            .max(Comparator.naturalOrder());
+    Optional<BigInteger> after = fee.map(max -> stoppingGwei(max, GasNeeds.TRANSFER.afterFork()));
+    if (after.isEmpty() || after.get().compareTo(HIGH_PRICE_GWEI) > 0) {
+      return "";
+    }
+    return (" Tokens also can't leave by a transaction once gas costs %s gwei, or %s gwei after the"
+            + " Glamsterdam fork.")
+        .formatted(stoppingGwei(fee.get(), GasNeeds.TRANSFER.beforeFork()), after.get());
   }
 
   private static BigInteger stoppingGwei(BigInteger fee, BigInteger gas) {
@@ -87,10 +82,6 @@ final class StrayFunds {
   private static boolean locksAccount(List<Rule> exits) {
     List<Action> actions = exits.stream().flatMap(rule -> Action.allOf(rule).stream()).toList();
     return actions.stream().anyMatch(UserOperations::isOne)
-        && actions.stream()
-            .noneMatch(
-                one ->
-                    one.named("data").isPresent()
-                        && one.named("to").filter(Slot::isFree).isPresent());
+        && actions.stream().noneMatch(one -> one.has("data") && one.has("to", Slot::isFree));
   }
 }

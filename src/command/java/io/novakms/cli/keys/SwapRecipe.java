@@ -37,9 +37,9 @@ final class SwapRecipe extends RouterRecipe {
     checkAddresses();
     ObjectNode input = chargedAmount("--per-swap", perSwap);
     ObjectNode output =
-        Output.object().put("min", units("--min-output", minOutput, buyDecimals()).toString());
-    addSwap(draft, new Order(token(), buy(), any(), input, output), any());
-    draft.tokenExit(buy(), recovery());
+        Output.object().put("min", units("--min-output", minOutput, buyDecimals).toString());
+    addSwap(draft, new Order(token, buy, any(), input, output), any());
+    draft.tokenExit(buy, recovery);
   }
 
   @Override

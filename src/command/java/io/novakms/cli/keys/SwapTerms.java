@@ -45,20 +45,15 @@ record SwapTerms(BigInteger chain, String sold, String bought, Slot input, BigDe
   }
 
   private static Optional<BigDecimal> rateOf(Action action) {
-    Optional<Slot> input = action.named("amountIn");
-    Optional<Slot> output = action.named("amountOutMinimum");
-    if (input.isEmpty() || output.isEmpty()) {
+    if (!action.has("amountIn") || !action.has("amountOutMinimum")) {
       return Optional.empty();
     }
+    BigInteger output = action.named("amountOutMinimum").orElseThrow().lowest();
+    Optional<BigInteger> input = action.named("amountIn").flatMap(Slot::highest);
     Optional<BigDecimal> fixed =
-        input
-            .get()
-            .highest()
-            .filter(max -> max.signum() > 0)
-            .map(max -> quotient(output.get().lowest(), max));
-    return Stream.concat(
-            ratioOf(action).map(ratio -> quotient(ratio.times(), ratio.per())).stream(),
-            fixed.stream())
+        input.filter(max -> max.signum() > 0).map(max -> quotient(output, max));
+    Optional<BigDecimal> tied = ratioOf(action).map(ratio -> quotient(ratio.times(), ratio.per()));
+    return Stream.concat(tied.stream(), fixed.stream())
         .filter(least -> least.signum() > 0)
         .max(Comparator.naturalOrder());
   }

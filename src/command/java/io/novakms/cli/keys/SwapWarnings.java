@@ -1,10 +1,10 @@
 package io.novakms.cli.keys;
 
-import io.novakms.policy.Constraint;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +15,7 @@ final class SwapWarnings {
   /** The fees of Uniswap v3's pools, in millionths. */
   private static final Set<String> POOL_FEES = Set.of("100", "500", "3000", "10000");
 
+  private static final String USUAL_FEES = "Fees are in millionths: 100, 500, 3000 or 10000.";
   private static final Set<String> FEES_ON_BASE = Set.of("200", "300", "400");
   private static final BigInteger BASE = BigInteger.valueOf(8453);
 
@@ -30,27 +31,19 @@ final class SwapWarnings {
    * Returns sentences, which name the rule only if they do not apply to its twin in a multicall.
    */
   static List<String> of(Rule rule) {
-    Stream<String> terms =
-        Action.allOf(rule).stream()
-            .flatMap(
-                action ->
-                    Stream.concat(
-                        missingPools(rule, action),
-                        SwapTerms.of(HeldTokens.chain(rule), action)
-                            .flatMap(
-                                swap -> inverted(swap).or(() -> dust(swap, action)).stream())));
-    return Stream.concat(terms, deadline(rule).stream()).toList();
+    List<String> warnings = new ArrayList<>();
+    for (Action action : Action.allOf(rule)) {
+      missingPools(rule, action).forEach(warnings::add);
+      SwapTerms.of(HeldTokens.chain(rule), action)
+          .forEach(swap -> inverted(swap).or(() -> dust(swap, action)).ifPresent(warnings::add));
+    }
+    deadline(rule).ifPresent(warnings::add);
+    return warnings;
   }
 
   private static Optional<String> deadline(Rule rule) {
     List<Action> actions = Action.allOf(rule);
-    boolean expires =
-        actions.stream()
-            .flatMap(action -> action.named("deadline").stream())
-            .anyMatch(
-                slot ->
-                    !slot.isUnlimited()
-                        || slot.range().flatMap(Constraint.Range::maxSecondsAhead).isPresent());
+    boolean expires = actions.stream().anyMatch(action -> action.has("deadline", Slot::limitsTime));
     if (expires || !(rule instanceof TransactionRule)) {
       return Optional.empty();
     }
@@ -71,15 +64,11 @@ final class SwapWarnings {
     boolean isUniswap =
         HeldTokens.contracts(rule).stream().anyMatch(at -> WellKnownAddresses.find(at).isPresent());
     boolean isBase = HeldTokens.chain(rule).equals(BASE);
-    return HeldTokens.listed(action, Set.of("fee"))
-        .filter(fee -> action.named("tokenIn").isPresent() && !POOL_FEES.contains(fee))
+    return action.listed("fee").stream()
+        .filter(fee -> action.has("tokenIn") && !POOL_FEES.contains(fee))
         .filter(fee -> !(isBase && FEES_ON_BASE.contains(fee)))
         .filter(fee -> isUniswap || !fee.equals(FEE_OF_FORKS))
-        .map(
-            fee ->
-                ("Uniswap has no pools with the fee %s. Fees are in millionths: 100, 500, 3000 or"
-                        + " 10000.")
-                    .formatted(fee));
+        .map(fee -> "Uniswap has no pools with the fee " + fee + ". " + USUAL_FEES);
   }
 
   /** Only for this pair is it known which token is worth more. */
@@ -106,16 +95,15 @@ final class SwapWarnings {
   }
 
   private static Optional<String> dust(SwapTerms swap, Action action) {
-    return swap.input()
-        .highest()
-        .filter(any -> SwapTerms.ratioOf(action).isPresent())
-        .map(BigDecimal::new)
-        .filter(input -> input.min(input.multiply(swap.rate())).compareTo(FEWEST_UNITS) < 0)
-        .map(
-            input ->
-                ("The largest swap of %s sells or yields fewer than %s of a token's smallest units,"
-                        + " so rounding can make it fail. Check the amounts, the price and the"
-                        + " decimals.")
-                    .formatted(swap.sold(), FEWEST_UNITS));
+    Optional<BigDecimal> input = swap.input().highest().map(BigDecimal::new);
+    if (input.isEmpty()
+        || SwapTerms.ratioOf(action).isEmpty()
+        || input.get().min(input.get().multiply(swap.rate())).compareTo(FEWEST_UNITS) >= 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("The largest swap of %s sells or yields fewer than %s of a token's smallest units, so"
+                + " rounding can make it fail. Check the amounts, the price and the decimals.")
+            .formatted(swap.sold(), FEWEST_UNITS));
   }
 }

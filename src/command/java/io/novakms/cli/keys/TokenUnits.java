@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.Wallet;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -33,7 +35,7 @@ final class TokenUnits {
   }
 
   static void requireDecimals(int decimals) {
-    Recipe.require(
+    require(
         decimals >= 0 && decimals <= MAX_DECIMALS,
         "a token's decimals must be from 0 to " + MAX_DECIMALS);
   }

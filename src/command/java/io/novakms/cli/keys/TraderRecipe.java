@@ -1,8 +1,11 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.Output;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -85,26 +88,22 @@ final class TraderRecipe extends RouterRecipe {
   @Override
   void addRules(PolicyDraft draft) {
     checkAddresses();
-    declare("--buy-decimals", buy(), buyDecimals());
+    declare("--buy-decimals", buy, buyDecimals);
     require(
         poolFees.stream().allMatch(fee -> fee > 0 && fee < WHOLE_FEE),
         "--pool-fee must be in millionths, such as 500 for 0.05% or 3000 for 0.3%");
     ObjectNode fees = PolicyDraft.oneOf(poolFees.toArray());
     Price highest = price("--max-price", maxPrice);
     ObjectNode spent = positive(chargedAmount("--per-swap", perSwap));
-    addSwap(
-        draft,
-        new Order(token(), buy(), fees, spent, output(highest.bought(), highest.paid())),
-        validity.deadline());
+    ObjectNode bought = output(highest.bought(), highest.paid());
+    addSwap(draft, new Order(token, buy, fees, spent, bought), validity.deadline());
     if (selling != null) {
       Price lowest = price("--min-price", selling.minPrice);
-      BigInteger perDay = units("--sell-per-day", selling.perDay, buyDecimals());
-      draft.budget(SELLING, perDay);
+      BigInteger perDay = units("--sell-per-day", selling.perDay, buyDecimals);
+      draft.budget(SELLING, perDay, Duration.ofDays(1));
       ObjectNode sold = positive(PolicyDraft.charged(perDay, SELLING));
-      addSwap(
-          draft,
-          new Order(buy(), token(), fees, sold, output(lowest.paid(), lowest.bought())),
-          validity.deadline());
+      ObjectNode proceeds = output(lowest.paid(), lowest.bought());
+      addSwap(draft, new Order(buy, token, fees, sold, proceeds), validity.deadline());
     }
   }
 
@@ -114,11 +113,10 @@ final class TraderRecipe extends RouterRecipe {
   }
 
   private Price price(String option, String text) {
-    BigDecimal paid = fractionalUnits(option, text, decimals());
+    BigDecimal paid = fractionalUnits(option, text, decimals);
     int places = Math.max(0, paid.scale());
     return new Price(
-        paid.movePointRight(places).toBigIntegerExact(),
-        BigInteger.TEN.pow(buyDecimals() + places));
+        paid.movePointRight(places).toBigIntegerExact(), BigInteger.TEN.pow(buyDecimals + places));
   }
 
   /** The router reads an input of 0 as its own whole balance, for which any output would do. */
@@ -127,11 +125,7 @@ final class TraderRecipe extends RouterRecipe {
   }
 
   private static ObjectNode output(BigInteger times, BigInteger per) {
-    ObjectNode ratio =
-        Output.object()
-            .put("of", AMOUNT_IN)
-            .put("times", times.toString())
-            .put("per", per.toString());
-    return PolicyDraft.nested("min_ratio", ratio);
+    ObjectNode ratio = Output.object().put("of", AMOUNT_IN).put("times", times.toString());
+    return PolicyDraft.nested("min_ratio", ratio.put("per", per.toString()));
   }
 }

@@ -23,8 +23,7 @@ final class UserOperations {
   private UserOperations() {}
 
   static boolean isOne(Action action) {
-    return action.named("preVerificationGas").isPresent()
-        && !action.named(Set.of(PRICE, "gasFees")).isEmpty();
+    return action.has("preVerificationGas") && !action.named(Set.of(PRICE, "gasFees")).isEmpty();
   }
 
   /** Returns the sum of the three gas limits; empty unless each has a maximum. */
@@ -38,7 +37,7 @@ final class UserOperations {
 
   /** Returns a clause that continues "the rule allows the action ...", if gas can drain it. */
   static Optional<String> warning(Action action) {
-    if (!isOne(action) || action.named(Set.of(PRICE, "gasFees")).stream().anyMatch(Slot::isZero)) {
+    if (action.named(Set.of(PRICE, "gasFees")).stream().anyMatch(Slot::isZero)) {
       return Optional.empty();
     }
     List<Slot> packed = action.named(PACKED);
@@ -51,7 +50,7 @@ final class UserOperations {
               + (packed.isEmpty() ? "." : ", with 'halves' for 'accountGasLimits' and 'gasFees'."));
     }
     boolean isCounted =
-        action.named(PRICE).filter(Slot::isCharged).isPresent()
+        action.has(PRICE, Slot::isCharged)
             || action.named(LIMITS).stream()
                 .anyMatch(gas -> gas.isCharged() && gas.lowest().signum() > 0)
             || action.named("nonce").filter(Slot::isUnlimited).isEmpty();

@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.Output;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.node.ObjectNode;
@@ -19,7 +21,7 @@ final class ValidityOption {
 
   /** Returns the constraint on a deadline. */
   ObjectNode deadline() {
-    Recipe.require(
+    require(
         seconds >= MIN_SECONDS && seconds <= MAX_SECONDS,
         "--valid-for must be from " + MIN_SECONDS + " to " + MAX_SECONDS + " seconds");
     return Output.object().put("max_seconds_ahead", seconds);

@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.cli.keys.PolicySentences.window;
+
 import io.novakms.policy.Budget;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
@@ -7,48 +9,38 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** States the most that a compromised app can lose through payments, swaps and gas. */
-final class WorstCases {
+record WorstCases(Policy policy, TokenUnits tokens) {
   private static final BigDecimal PERCENT = BigDecimal.valueOf(100);
 
-  private final Policy policy;
-  private final TokenUnits tokens;
-
-  private WorstCases(Policy policy, TokenUnits tokens) {
-    this.policy = policy;
-    this.tokens = tokens;
-  }
-
-  static List<String> of(Policy policy, TokenUnits tokens) {
-    WorstCases cases = new WorstCases(policy, tokens);
-    List<SwapTerms> swaps =
-        policy.rules().stream()
-            .flatMap(
-                rule ->
-                    Action.allOf(rule).stream()
-                        .flatMap(action -> SwapTerms.of(HeldTokens.chain(rule), action)))
-            .toList();
-    return Stream.of(
-            policy.budgets().stream().flatMap(budget -> cases.payments(budget).stream()),
-            swaps.stream().map(swap -> cases.price(swap) + " " + cases.loss(swap)),
-            swaps.stream()
-                .flatMap(
-                    swap ->
-                        swaps.stream()
-                            .filter(swap::reverses)
-                            .flatMap(back -> roundTrip(swap, back))),
-            policy.rules().stream().flatMap(rule -> cases.gas(rule).stream()),
-            policy.rules().stream().flatMap(rule -> cases.gasPrice(rule).stream()),
-            GasCosts.of(policy),
-            Stream.of(ForkEffects.summary(policy)))
-        .flatMap(sentences -> sentences)
-        .distinct()
-        .toList();
+  List<String> sentences() {
+    List<SwapTerms> swaps = new ArrayList<>();
+    for (Rule rule : policy.rules()) {
+      Action.allOf(rule)
+          .forEach(action -> SwapTerms.of(HeldTokens.chain(rule), action).forEach(swaps::add));
+    }
+    Set<String> sentences = new LinkedHashSet<>();
+    policy.budgets().forEach(budget -> payments(budget).ifPresent(sentences::add));
+    swaps.forEach(swap -> sentences.add(price(swap) + " " + loss(swap)));
+    for (SwapTerms swap : swaps) {
+      swaps.stream()
+          .filter(swap::reverses)
+          .flatMap(back -> roundTrip(swap, back))
+          .forEach(sentences::add);
+    }
+    policy.rules().forEach(rule -> gas(rule).ifPresent(sentences::add));
+    policy.rules().forEach(rule -> gasPrice(rule).ifPresent(sentences::add));
+    GasCosts.of(policy).forEach(sentences::add);
+    sentences.add(ForkEffects.summary(policy));
+    return List.copyOf(sentences);
   }
 
   /** States a budget in whole tokens, if only payments in one token of one chain charge it. */
@@ -66,12 +58,11 @@ final class WorstCases {
     if (swaps || charged.size() != 1 || chains.size() != 1) {
       return Optional.empty();
     }
+    String most =
+        tokens.amount(chains.getFirst(), charged.getFirst(), new BigDecimal(budget.max()));
     return Optional.of(
         "Within %s, the payments that '%s' counts send at most %s."
-            .formatted(
-                window(budget),
-                budget.name(),
-                tokens.amount(chains.get(0), charged.get(0), new BigDecimal(budget.max()))));
+            .formatted(window(budget), budget.name(), most));
   }
 
   /** Quotes the price for one of the more valuable token, as people do. */
@@ -133,19 +124,20 @@ final class WorstCases {
   private Optional<String> gasPrice(Rule rule) {
     Optional<Slot> slot =
         Action.of(rule).filter(UserOperations::isOne).flatMap(one -> one.named("maxFeePerGas"));
-    return slot.flatMap(Slot::highest)
-        .filter(price -> price.signum() > 0 && !Slot.isHuge(price))
-        .map(
-            price ->
-                "It signs no user operation while the bundler asks for more than %s per gas.%s"
-                    .formatted(
-                        GasNeeds.gwei(price),
-                        slot.flatMap(this::tightest)
-                            .map(
-                                budget ->
-                                    " At that price, it signs %s within %s."
-                                        .formatted(budget.max().divide(price), window(budget)))
-                            .orElse("")));
+    BigInteger price = slot.flatMap(Slot::highest).orElse(BigInteger.ZERO);
+    if (price.signum() <= 0 || Slot.isHuge(price)) {
+      return Optional.empty();
+    }
+    String count =
+        slot.flatMap(this::tightest)
+            .map(
+                one ->
+                    " At that price, it signs %s within %s."
+                        .formatted(one.max().divide(price), window(one)))
+            .orElse("");
+    return Optional.of(
+        "It signs no user operation while the bundler asks for more than %s per gas.%s"
+            .formatted(GasNeeds.gwei(price), count));
   }
 
   /** Returns the budget of {@code slot} that allows the least per second. */
@@ -153,9 +145,5 @@ final class WorstCases {
     return policy.budgets().stream()
         .filter(budget -> slot.charges().contains(budget.name()))
         .min(Comparator.comparingDouble(one -> one.max().doubleValue() / one.window().toSeconds()));
-  }
-
-  private static String window(Budget budget) {
-    return PolicySentences.duration(BigInteger.valueOf(budget.window().toSeconds()));
   }
 }

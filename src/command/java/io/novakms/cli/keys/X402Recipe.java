@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import static io.novakms.cli.keys.PolicyDraft.calling;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.model.Wallet;
 import java.util.List;
@@ -28,30 +29,30 @@ abstract class X402Recipe extends PaymentRecipe {
   /** Adds every way to pay, with a constraint on its deadline if there is one. */
   final void addPayments(PolicyDraft draft, Optional<ObjectNode> deadline) {
     require(
-        !List.of(PERMIT2, EXACT, UPTO).contains(recovery()),
+        !List.of(PERMIT2, EXACT, UPTO).contains(recovery),
         "--recovery must be an address that you control, not a contract of Permit2 or x402");
     ObjectNode amount = payment();
-    draft.transaction(token(), calling(PolicyDraft.TRANSFER, payee(), amount));
-    ObjectNode authorization = draft.typedData(token(), AUTHORIZATION);
+    draft.transaction(token, calling(PolicyDraft.TRANSFER, payee(), amount));
+    ObjectNode authorization = draft.typedData(token, AUTHORIZATION);
     authorization.set("to", payee()).set("value", amount);
     ObjectNode exact = permit2(draft, EXACT, "Witness(address to,uint256 validAfter)", amount);
     ObjectNode upto =
         permit2(draft, UPTO, "Witness(address to,address facilitator,uint256 validAfter)", amount);
     // Permit2 moves approved tokens only with a signature of the two rules above.
-    draft.approval(token(), PERMIT2);
-    ObjectNode permit = draft.typedData(token(), PERMIT).set("spender", oneOf(PERMIT2));
+    draft.approval(token, PERMIT2);
+    ObjectNode permit = draft.typedData(token, PERMIT).set("spender", oneOf(PERMIT2));
     if (deadline.isPresent()) {
       authorization.set("validBefore", deadline.get());
       List.of(exact, upto, permit).forEach(fields -> fields.set("deadline", deadline.get()));
     }
     // A way out for an agent that has no ether.
-    draft.typedData(token(), AUTHORIZATION).set("to", oneOf(recovery()));
+    draft.typedData(token, AUTHORIZATION).set("to", oneOf(recovery));
   }
 
   private ObjectNode permit2(PolicyDraft draft, Wallet spender, String witness, ObjectNode amount) {
     ObjectNode fields = draft.typedData(PERMIT2, WITNESS_TRANSFER + witness);
     ObjectNode permitted = fields.putObject("permitted").putObject("fields");
-    permitted.set("token", oneOf(token()));
+    permitted.set("token", oneOf(token));
     permitted.set("amount", amount);
     fields.set("spender", oneOf(spender));
     fields.putObject("witness").putObject("fields").set("to", payee());

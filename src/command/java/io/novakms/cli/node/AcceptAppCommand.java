@@ -5,7 +5,6 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.AppId;
 import io.novakms.tool.Terminal;
-import io.novakms.tool.ToolException;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,22 +45,19 @@ final class AcceptAppCommand extends NodeSubcommand {
     if (isDryRun) {
       return report(found, false, summary + " Nothing was changed.");
     }
-    output().progress(summary);
-    output()
-        .progress(
-            "With your consent, it gets all keys, wallets, values, secrets, admins and locks of the"
-                + (" former app. If it should not, run 'nova-kms registry revoke --app " + app)
-                + "', and enroll it again under a new id.");
-    if (!isConfirmed && !input().confirms("Give it everything of the former app?")) {
-      throw new ToolException("Not confirmed. Nothing was changed");
-    }
+    progress(summary);
+    progress(
+        "With your consent, it gets all keys, wallets, values, secrets, admins and locks of the"
+            + (" former app. If it should not, run 'nova-kms registry revoke --app " + app)
+            + "', and enroll it again under a new id.");
+    input().confirm(isConfirmed, "Give it everything of the former app?", "changed");
     request.put("created_at", found.at("/present/created_at").asString(""));
     ObjectNode accepted = node.call(AdminOperation.ACCEPT_APP, request);
     return report(accepted, true, "App " + app + " now has the keys and values of its id.");
   }
 
   private ExitCode report(ObjectNode result, boolean isAccepted, String text) {
-    output().result(result.put("accepted", isAccepted), () -> output().line(text));
+    output().result(result.put("accepted", isAccepted), text);
     return ExitCode.OK;
   }
 

@@ -2,15 +2,15 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.KeyUseText;
-import io.novakms.cli.Output;
 import io.novakms.metrics.EnvelopeCallers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -33,6 +33,22 @@ import tools.jackson.databind.node.ArrayNode;
       "  nova-kms node apps --sort requests --dir node-1"
     })
 final class AppsCommand extends NodeSubcommand {
+  /** The heading and the field of each column. */
+  private static final List<Map.Entry<String, String>> COLUMNS =
+      List.of(
+          Map.entry("APP", "app_id"),
+          Map.entry("STATUS", "status"),
+          Map.entry("VALUES", "values"),
+          Map.entry("BYTES", "bytes"),
+          Map.entry("QUOTA", "quota_bytes"),
+          Map.entry("REQUESTS", "requests"),
+          Map.entry("ERRORS", "errors"),
+          Map.entry("REFUSALS", "refusals"),
+          Map.entry("LIMIT/MIN", "rate_limit_per_minute"),
+          Map.entry("LIVE", "live_bytes"),
+          Map.entry("HISTORY", "history_bytes"),
+          Map.entry("MAX_HISTORY", "max_history_bytes"));
+
   private enum Column {
     BYTES,
     REQUESTS,
@@ -48,12 +64,11 @@ final class AppsCommand extends NodeSubcommand {
 
   @Override
   ExitCode run(NodeAccess node) {
-    JsonNode usage = node.call(AdminOperation.APP_USAGE, Output.object());
+    JsonNode usage = node.call(AdminOperation.APP_USAGE);
     if (usage.path("apps") instanceof ArrayNode apps) {
       String field = sort.name().toLowerCase(Locale.ROOT);
-      List<JsonNode> sorted = new ArrayList<>();
-      apps.forEach(sorted::add);
-      sorted.sort(Comparator.<JsonNode>comparingLong(app -> app.path(field).asLong(0)).reversed());
+      Comparator<JsonNode> order = Comparator.comparingLong(app -> app.path(field).asLong(0));
+      List<JsonNode> sorted = apps.valueStream().sorted(order.reversed()).toList();
       apps.removeAll().addAll(sorted);
     }
     output().result(usage, () -> print(usage));
@@ -62,35 +77,11 @@ final class AppsCommand extends NodeSubcommand {
 
   private void print(JsonNode usage) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of(
-            "APP",
-            "STATUS",
-            "VALUES",
-            "BYTES",
-            "QUOTA",
-            "REQUESTS",
-            "ERRORS",
-            "REFUSALS",
-            "LIMIT/MIN",
-            "LIVE",
-            "HISTORY",
-            "MAX_HISTORY"));
+    rows.add(COLUMNS.stream().map(Map.Entry::getKey).toList());
     for (JsonNode app : usage.path("apps")) {
       rows.add(
-          Stream.of(
-                  "app_id",
-                  "status",
-                  "values",
-                  "bytes",
-                  "quota_bytes",
-                  "requests",
-                  "errors",
-                  "refusals",
-                  "rate_limit_per_minute",
-                  "live_bytes",
-                  "history_bytes",
-                  "max_history_bytes")
+          COLUMNS.stream()
+              .map(Map.Entry::getValue)
               .map(field -> app.hasNonNull(field) ? app.get(field).asString("") : "-")
               .toList());
     }
@@ -98,24 +89,15 @@ final class AppsCommand extends NodeSubcommand {
     if (usage.path("omitted").asLong(0) > 0) {
       output().line(usage.path("omitted") + " smaller apps are not shown.");
     }
-    output()
-        .line(
-            "Each app may store "
-                + usage.path("quota_bytes")
-                + " bytes, unless it has an exception.");
+    JsonNode quota = usage.path("quota_bytes");
+    output().line("Each app may store " + quota + " bytes, unless it has an exception.");
     output().line("BYTES is LIVE plus HISTORY (deleted and expired keys). QUOTA limits LIVE.");
     long minutes = Duration.ofSeconds(usage.path("window_seconds").asLong(0)).toMinutes();
     output().line("Requests are those of the last " + minutes + " minutes.");
-    List<String> withoutChannel =
-        usage.path("apps_without_channel").valueStream().map(value -> value.asString("")).toList();
+    String withoutChannel = Json.joined(usage.path("apps_without_channel"));
     if (!withoutChannel.isEmpty()) {
-      output()
-          .line(
-              "Apps that called without a post-quantum channel in the last "
-                  + EnvelopeCallers.WINDOW.toHours()
-                  + " hours: "
-                  + String.join(", ", withoutChannel)
-                  + ".");
+      String text = "Apps that called without a post-quantum channel in the last %s hours: %s.";
+      output().line(text.formatted(EnvelopeCallers.WINDOW.toHours(), withoutChannel));
     }
     if (usage.has("key_use")) {
       printKeyUse(usage.get("key_use"));
@@ -126,11 +108,8 @@ final class AppsCommand extends NodeSubcommand {
     List<List<String>> rows = new ArrayList<>(List.of(List.of("APP", "GENERATION", "LAST_USE")));
     for (JsonNode app : report.path("apps")) {
       for (JsonNode use : app.path("generations")) {
-        rows.add(
-            List.of(
-                app.path("app_id").asString(""),
-                use.path("generation").asString(""),
-                KeyUseText.hour(use)));
+        String id = app.path("app_id").asString("");
+        rows.add(List.of(id, use.path("generation").asString(""), KeyUseText.hour(use)));
       }
     }
     output().line("");

@@ -1,5 +1,7 @@
 package io.novakms.cli.node;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.admin.AdminOperation;
 import io.novakms.caller.CallException;
 import io.novakms.cli.CommandException;
@@ -15,9 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -70,8 +70,6 @@ final class BackupCommand extends NodeSubcommand {
           "Where --download keeps the current custody file, if there are custodians. An outdated FILE is kept under another name. Default: custody.json in the directory, or the backup's name with .custody.json added.")
   private Path custodyFile;
 
-  @Spec private CommandSpec command;
-
   @Override
   boolean usesLastKnownNodes() {
     return true;
@@ -82,7 +80,7 @@ final class BackupCommand extends NodeSubcommand {
     boolean isPiped = STANDARD_OUTPUT.equals(target);
     requireValidOptions(isPiped);
     requireValidMaxAge(isPiped);
-    output().progress("Making the backup.");
+    progress("Making the backup.");
     if (target == null) {
       return report(node, writeOnNode(node));
     }
@@ -109,7 +107,7 @@ final class BackupCommand extends NodeSubcommand {
     }
     // A path forgets its final slash.
     if (keep != null
-        || command.findOption("--download").originalStringValues().get(0).endsWith("/")) {
+        || spec().findOption("--download").originalStringValues().get(0).endsWith("/")) {
       throw new ToolException(
           target + " is not a directory. Create it, or name a file and leave out --keep");
     }
@@ -119,9 +117,7 @@ final class BackupCommand extends NodeSubcommand {
     if (maxAgeDays == null) {
       return;
     }
-    if (maxAgeDays < 1) {
-      throw new ToolException("--max-age-days must be at least 1");
-    }
+    require(maxAgeDays >= 1, "--max-age-days must be at least 1");
     if (target == null || isPiped || !Files.isDirectory(target)) {
       throw new ToolException("--max-age-days needs --download with an existing directory");
     }
@@ -129,7 +125,7 @@ final class BackupCommand extends NodeSubcommand {
 
   private ObjectNode writeOnNode(NodeAccess node) {
     return keep == null
-        ? node.call(AdminOperation.BACKUP, Output.object())
+        ? node.call(AdminOperation.BACKUP)
         : node.call(AdminOperation.BACKUP_AND_PRUNE, Output.object().put("keep", keep));
   }
 
@@ -173,14 +169,13 @@ final class BackupCommand extends NodeSubcommand {
 
   private void saveCustodyFile(NodeAccess node, Path custody, ObjectNode result) {
     try {
-      JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+      JsonNode status = node.call(AdminOperation.STATUS);
       if (!hasNoCustodians(status)) {
         new CurrentCustodyFile(custody, output()).renew(status, publicRoutes());
         result.put("custody_file", custody.toString());
       }
     } catch (CallException | ToolException e) {
-      throw new CommandException(
-          ExitCode.REFUSED,
+      throw CommandException.refused(
           (result.path("complete").asBoolean(false) ? "The backup" : "An incomplete backup")
               + " is saved, but the custody file is not, and nothing was deleted. "
               + e.getMessage());
@@ -188,8 +183,7 @@ final class BackupCommand extends NodeSubcommand {
   }
 
   private ExitCode pipe(NodeAccess node) {
-    if (custodyFile == null
-        && !hasNoCustodians(node.call(AdminOperation.STATUS, Output.object()))) {
+    if (custodyFile == null && !hasNoCustodians(node.call(AdminOperation.STATUS))) {
       throw new ToolException(
           "--download - needs --custody-file FILE, because the backup may be unreadable without the custody file. No backup was made");
     }
@@ -200,7 +194,7 @@ final class BackupCommand extends NodeSubcommand {
           "Standard output can't be written, or its reader left early. No backup was made");
     }
     ObjectNode result = finish(node, download, target);
-    output().progress("Downloaded " + result.path("records") + " records.");
+    progress("Downloaded " + result.path("records") + " records.");
     return verdict(node, result);
   }
 
@@ -218,12 +212,10 @@ final class BackupCommand extends NodeSubcommand {
     warnWithoutCustodians(node);
     boolean isComplete = result.path("complete").asBoolean(false);
     if (!isComplete) {
-      output()
-          .progress(
-              ("The backup was saved, but it may lack values: "
-                      + result.path("missing").asString(""))
-                  + ". Keep the earlier backups, and try again, or at another member.");
+      progress(
+          ("The backup was saved, but it may lack values: " + result.path("missing").asString(""))
+              + ". Keep the earlier backups, and try again, or at another member.");
     }
-    return okIf(isComplete);
+    return ExitCode.okIf(isComplete);
   }
 }

@@ -1,7 +1,6 @@
 package io.novakms.cli.node;
 
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.disk.DiskFault;
 import io.novakms.disk.Presence;
@@ -40,19 +39,17 @@ record BackupDirectory(Path path) {
           surplus(names, latest, 1).stream()
               .filter(name -> tooMany.contains(name) || tooOld.contains(name))
               .toList();
-      tooOld.stream()
-          .filter(name -> !surplus.contains(name))
-          .forEach(
-              name ->
-                  output.progress(
-                      "Warning: " + name + " is too old, but stays: " + whyKept(latest)));
+      for (String name : tooOld) {
+        if (!surplus.contains(name)) {
+          output.progress("Warning: " + name + " is too old, but stays: " + whyKept(latest));
+        }
+      }
       for (String name : surplus) {
         Files.deleteIfExists(path.resolve(name));
       }
       return surplus;
     } catch (IOException e) {
-      throw new CommandException(
-          ExitCode.REFUSED,
+      throw CommandException.refused(
           (latest.name() + " is saved, but older backups cannot be deleted. Check the permissions")
               + (" of " + path));
     }

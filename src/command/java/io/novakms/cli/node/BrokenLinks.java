@@ -2,7 +2,7 @@ package io.novakms.cli.node;
 
 import io.novakms.caller.CallException;
 import io.novakms.caller.Transport;
-import io.novakms.peer.PeerHttp;
+import io.novakms.cli.Wait;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.ServiceVerdict.Refusal;
 import java.net.URI;
@@ -38,7 +38,7 @@ final class BrokenLinks {
    * a few seconds.
    */
   static List<MemberReport> rechecked(List<MemberReport> members, Transport transport) {
-    return rechecked(members, transport, () -> Pause.of(PAUSE));
+    return rechecked(members, transport, () -> Wait.sleep(PAUSE));
   }
 
   /** As above, with another way to wait for the probes. */
@@ -93,10 +93,9 @@ final class BrokenLinks {
 
   private static void requestProbes(MemberReport member, Transport transport) {
     try {
-      transport.send(PeerHttp.Request.get(URI.create(member.url() + "/nodes")), TIMEOUT);
+      transport.get(URI.create(member.url()), "/nodes", TIMEOUT);
     } catch (CallException e) {
       // The member's last report stands.
-      return;
     }
   }
 

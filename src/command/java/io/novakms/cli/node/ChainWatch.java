@@ -2,6 +2,7 @@ package io.novakms.cli.node;
 
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.Output;
+import io.novakms.cli.Wait;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.rpc.ChainException;
@@ -92,7 +93,7 @@ final class ChainWatch {
       if (done || nanosLeft == 0) {
         return done;
       }
-      Pause.of(interval);
+      Wait.sleep(interval);
     }
   }
 

@@ -1,9 +1,12 @@
 package io.novakms.cli.node;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
@@ -13,11 +16,8 @@ import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.safety.Inspection;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
-import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,43 +76,31 @@ final class ClusterCheckCommand extends Subcommand {
 
   @Override
   protected ExitCode run() {
-    if (maxBackupHours < 1) {
-      throw new ToolException("--max-backup-age must be at least 1 hour");
-    }
+    require(maxBackupHours >= 1, "--max-backup-age must be at least 1 hour");
     ClusterSettings settings = cluster.settings();
     WalletKey operator = wallet.load();
     try (ClusterNodes nodes = new ClusterNodes(cluster);
         JsonRpc provider = cluster.provider()) {
       ClusterCheck status = ClusterCheck.of(nodes);
       List<NodeAddress> addresses = nodes.addresses();
-      List<MemberSafety> members = askAll(status.view(), addresses, operator);
+      Optional<Path> authorities = cluster.authorities();
+      List<MemberSafety> members =
+          ClusterView.askAll(
+              status.view().members(),
+              member -> MemberSafety.ask(member, addresses, operator, authorities));
 
       Inspection found = new Inspection();
       ClusterRules rules = new ClusterRules(members, found);
       rules.checkRecords(addresses);
       rules.checkConnections(status);
       rules.checkReports(Duration.ofHours(maxBackupHours));
-      OwnedContracts contracts =
-          new OwnedContracts(
-              new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());
-      new OwnerRules(contracts, found).check(settings);
+      new OwnerRules(cluster.contractsAt(new PatientRpc(provider)), found).check(settings);
       boolean isDevelopmentChain =
-          new BlockRules(members, found).check(new PatientRpc(provider), output()::progress);
+          new BlockRules(members, found).check(new PatientRpc(provider), this::progress);
       new UpgradeRules(members, found).check(!isDevelopmentChain);
       FOR_A_PERSON.forEach(found::skip);
       return report(status, members, found);
     }
-  }
-
-  private List<MemberSafety> askAll(
-      ClusterView view, List<NodeAddress> addresses, WalletKey operator) {
-    Optional<Path> authorities = cluster.authorities();
-    List<CompletableFuture<MemberSafety>> asked = new ArrayList<>();
-    for (MemberReport member : view.members()) {
-      asked.add(
-          ClusterView.inParallel(() -> MemberSafety.ask(member, addresses, operator, authorities)));
-    }
-    return asked.stream().map(CompletableFuture::join).toList();
   }
 
   private ExitCode report(ClusterCheck status, List<MemberSafety> members, Inspection found) {
@@ -133,7 +120,7 @@ final class ClusterCheckCommand extends Subcommand {
     json.set("waived", waived);
     json.set("not_checked", unchecked(members, found));
     output().result(json, () -> print(json, findings));
-    return NodeSubcommand.okIf(open.isEmpty());
+    return ExitCode.okIf(open.isEmpty());
   }
 
   /** An unknown code is not an error, because newer nodes may have more codes than this command. */
@@ -146,7 +133,7 @@ final class ClusterCheckCommand extends Subcommand {
             .collect(Collectors.toCollection(TreeSet::new));
     ArrayNode waived = findings.waive(codes);
     LenientJson.texts(waived, "code").forEach(codes::remove);
-    codes.forEach(code -> output().progress("Warning: --waive " + code + " matches no finding."));
+    codes.forEach(code -> progress("Warning: --waive " + code + " matches no finding."));
     return waived;
   }
 
@@ -190,12 +177,7 @@ final class ClusterCheckCommand extends Subcommand {
       output().line(heading);
     }
     for (JsonNode entry : entries) {
-      String nodes =
-          entry
-              .path("nodes")
-              .valueStream()
-              .map(value -> value.asString(""))
-              .collect(Collectors.joining(", "));
+      String nodes = Json.joined(entry.path("nodes"));
       output()
           .line("  - " + entry.path(field).asString("") + (nodes.isEmpty() ? "" : " At: " + nodes));
     }

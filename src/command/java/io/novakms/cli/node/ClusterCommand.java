@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cluster",
     description = "Inspect all nodes together, and replace one safely.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterStatusCommand.class,
       ClusterCheckCommand.class,

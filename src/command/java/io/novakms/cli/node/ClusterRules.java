@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Finds what is unsafe about the members together. */
-final class ClusterRules {
+record ClusterRules(List<MemberSafety> members, Inspection found) {
   private static final int MIN_MEMBERS = 3;
 
   /** With the same -Xmx, their defaults differ a little between garbage collectors. */
@@ -27,14 +27,6 @@ final class ClusterRules {
       Set.of("KMS_MAX_STORE_BYTES", "KMS_MAX_HISTORY_BYTES");
 
   private static final double MIN_SHARE_RATIO = 0.9;
-
-  private final List<MemberSafety> members;
-  private final Inspection found;
-
-  ClusterRules(List<MemberSafety> members, Inspection found) {
-    this.members = members;
-    this.found = found;
-  }
 
   /** Checks the registered wallets and URLs. */
   void checkRecords(List<NodeAddress> nodes) {
@@ -77,13 +69,11 @@ final class ClusterRules {
     }
     for (MemberReport member : status.view().members()) {
       if (member.graceLeft().isPresent()) {
+        String cause = member.graceCause().map(why -> ": " + why).orElse("");
         found.add(
             Finding.critical(
                 "in_grace",
-                member.url()
-                    + " can't read the chain"
-                    + member.graceCause().map(cause -> ": " + cause).orElse("")
-                    + ".",
+                member.url() + " can't read the chain" + cause + ".",
                 "It refuses writes, and closes when its grace period ends.",
                 "Do not restart it. See docs/guide/outage.md."));
       }
@@ -122,12 +112,8 @@ final class ClusterRules {
       Set<String> unknown = new TreeSet<>(urlsByNameAndValue.keySet());
       LenientJson.texts(member.report().path("settings"), "name").forEach(unknown::remove);
       if (member.isChecked() && !unknown.isEmpty()) {
-        found.skip(
-            "Settings that "
-                + member.url()
-                + " does not report: "
-                + String.join(", ", unknown)
-                + ".");
+        String names = String.join(", ", unknown);
+        found.skip("Settings that " + member.url() + " does not report: " + names + ".");
       }
     }
   }

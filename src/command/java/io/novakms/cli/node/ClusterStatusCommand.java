@@ -6,6 +6,7 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.Wait;
+import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.registry.rpc.ChainException;
@@ -15,13 +16,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms cluster status}. */
@@ -60,19 +61,8 @@ final class ClusterStatusCommand extends Subcommand {
     }
     FindingsReport findings = new FindingsReport(check);
     ObjectNode json = json(check).set("findings", findings.json());
-    output()
-        .result(
-            json,
-            () -> {
-              if (KubernetesNames.hideAll(check.view().members())) {
-                KubernetesNames.explain(check.view().members(), output());
-                return;
-              }
-              print(json, check);
-              findings.print(output());
-            });
-    return NodeSubcommand.okIf(
-        waitSeconds == null ? check.isHealthy() : check.obstacles().isEmpty());
+    output().result(json, () -> print(json, check, findings));
+    return ExitCode.okIf(waitSeconds == null ? check.isHealthy() : check.obstacles().isEmpty());
   }
 
   private static ClusterCheck lastCheck(ClusterNodes nodes, Wait wait) {
@@ -95,10 +85,8 @@ final class ClusterStatusCommand extends Subcommand {
     ClusterView view = check.view();
     Optional<Instant> staleSince = check.staleSince();
     long serving = view.members().stream().filter(MemberReport::serves).count();
-    ObjectNode json =
-        Output.object()
-            .put("serving", serving)
-            .put("majority", staleSince.isEmpty() ? view.majority() : null);
+    ObjectNode json = Output.object().put("serving", serving);
+    json.put("majority", staleSince.isEmpty() ? view.majority() : null);
     json.put("members_as_of", staleSince.map(Instant::toString).orElse(null));
     json.put(
         "secret_access", staleSince.isEmpty() ? SecretAccessUnion.of(view.members()) : "unknown");
@@ -106,57 +94,33 @@ final class ClusterStatusCommand extends Subcommand {
     view.members().forEach(member -> members.add(json(member)));
     json.set("round_trips", new RoundTrips(view.members()).json());
     ArrayNode links = json.putArray("broken_links");
-    shownLinks(check)
-        .forEach(
-            link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
-    ArrayNode remove = json.putArray("records_to_remove");
-    if (staleSince.isEmpty()) {
-      view.recordsToRemove()
-          .forEach(
-              (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
+    for (BrokenLinks.Link link : shownLinks(check)) {
+      links.addObject().put("from", link.from().url()).put("to", link.to().url());
     }
+    ArrayNode remove = json.putArray("records_to_remove");
+    recordsToRemove(check)
+        .forEach(
+            (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
     return json;
   }
 
   private static ObjectNode json(MemberReport member) {
-    JsonNode status = member.isRunning() ? member.status() : MissingNode.getInstance();
-    ObjectNode json =
-        Output.object()
-            .put("wallet", member.wallet().address())
-            .put("url", member.url())
-            .put("state", member.state())
-            .put("problem", member.trouble().orElse(null));
+
+    ObjectNode json = member.json().put("problem", member.trouble().orElse(null));
     json.set("verdict", member.verdict().map(ServiceVerdict::json).orElse(null));
     json.put("consent_command", member.consentCommand().orElse(null));
     json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
     json.put("grace_cause", member.graceCause().orElse(null));
-    json.set("version", status.path("node").get("version"));
-    json.set("trust", status.at("/node/attestation").get("trust"));
+    json.set("version", member.at("/node").get("version"));
+    json.set("trust", member.at("/node/attestation").get("trust"));
     json.put("generation", RotationView.generationOf(member).orElse(null));
     json.set("rotation", RotationView.rotationOf(member));
-    json.set("values", status.path("data_store").get("total_keys"));
-    return json.set("caught_up", status.path("node").get("vouches"));
+    json.set("values", member.at("/data_store").get("total_keys"));
+    return json.set("caught_up", member.at("/node").get("vouches"));
   }
 
-  private static boolean hasGrace(JsonNode json) {
-    return json.path("members").valueStream().anyMatch(one -> one.hasNonNull("grace_left_ms"));
-  }
-
-  private static boolean isPrepared(JsonNode member) {
-    return member.at("/rotation/state").asString("").equals("prepared");
-  }
-
-  private void printConsents(JsonNode members) {
-    for (JsonNode member : members) {
-      if (member.hasNonNull("consent_command")) {
-        output()
-            .line(
-                member.path("url").asString("")
-                    + " has an unread journal from before a rotation. If it stays closed although"
-                    + " all members run, and you trust its disk, end the wait with:");
-        output().line("  " + member.path("consent_command").asString(""));
-      }
-    }
+  private static Map<Wallet, String> recordsToRemove(ClusterCheck check) {
+    return check.staleSince().isEmpty() ? check.view().recordsToRemove() : Map.of();
   }
 
   /** A former record is to be removed, and says nothing about the network. */
@@ -164,74 +128,81 @@ final class ClusterStatusCommand extends Subcommand {
     return check.broken().stream().filter(link -> !link.to().isReplaced()).toList();
   }
 
-  private void printBrokenLinks(List<BrokenLinks.Link> links) {
-    links.forEach(link -> output().line(link.describe() + "."));
-    if (!links.isEmpty()) {
-      output()
-          .line(
-              "If both nodes run, check the network, the second one's certificate and the first"
-                  + " one's KMS_CA_FILE.");
-    }
-  }
-
-  private void print(JsonNode json, ClusterCheck check) {
+  private void print(JsonNode json, ClusterCheck check, FindingsReport findings) {
+    Output out = output();
     ClusterView view = check.view();
+    if (KubernetesNames.hideAll(view.members())) {
+      KubernetesNames.explain(view.members(), out);
+      return;
+    }
     JsonNode members = json.path("members");
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     members.forEach(
         member -> rows.add(COLUMNS.stream().map(name -> member.path(name).asString("?")).toList()));
-    output().table(rows);
-    output().line("");
-    new RoundTrips(view.members()).print(output());
+    out.table(rows);
+    out.line("");
+    new RoundTrips(view.members()).print(out);
     String rule =
         view.concern() == WriteConcern.MAJORITY
             ? "A write needs " + json.path("majority")
             : "The write concern is '" + view.concern().code() + "'";
     String needed =
-        json.hasNonNull("members_as_of")
+        check.staleSince().isPresent()
             ? " last known members serve. The present members are unknown."
             : " members serve. " + rule + ".";
-    output().line(json.path("serving") + " of " + members.size() + needed);
-    if (hasGrace(json)) {
-      output().line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
+    out.line(json.path("serving") + " of " + members.size() + needed);
+    if (view.members().stream().anyMatch(member -> member.graceLeft().isPresent())) {
+      out.line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
       for (MemberReport member : view.members()) {
-        member
-            .graceCause()
-            .filter(any -> member.verdict().isEmpty())
-            .ifPresent(cause -> output().line("  " + member.url() + ": " + cause));
+        if (member.verdict().isEmpty()) {
+          member.graceCause().ifPresent(cause -> out.line("  " + member.url() + ": " + cause));
+        }
       }
     }
-    VerdictLines.of(view.members()).forEach(output()::line);
-    output()
-        .line("Who can obtain the master secret: " + json.path("secret_access").asString("") + ".");
+    VerdictLines.of(view.members()).forEach(out::line);
+    out.line("Who can obtain the master secret: " + json.path("secret_access").asString("") + ".");
     for (MemberReport member : view.members()) {
       if (member.findings().isMissingNode()) {
-        member.trouble().ifPresent(trouble -> output().line(member.url() + ": " + trouble));
+        member.trouble().ifPresent(trouble -> out.line(member.url() + ": " + trouble));
       }
     }
-    printBrokenLinks(shownLinks(check));
-    printConsents(members);
-    if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
-      output().line("A rotation is prepared. See 'nova-kms rotate status'.");
+    printSteps(check, out);
+    findings.print(out);
+  }
+
+  /** Prints the faults and changes that need an operator. */
+  private static void printSteps(ClusterCheck check, Output out) {
+    List<MemberReport> members = check.view().members();
+    shownLinks(check).forEach(link -> out.line(link.describe() + "."));
+    if (!shownLinks(check).isEmpty()) {
+      out.line(
+          "If both nodes run, check the network, the second one's certificate and the first"
+              + " one's KMS_CA_FILE.");
     }
-    long running = view.members().stream().filter(MemberReport::isRunning).count();
-    if (running < view.majority() && !json.path("records_to_remove").isEmpty()) {
-      output()
-          .line(
-              "No majority runs, so removing records loses the values that only their nodes hold."
-                  + " First read 'Most nodes are lost' in docs/guide/recover.md.");
+    for (MemberReport member : members) {
+      if (member.consentCommand().isPresent()) {
+        out.line(
+            member.url()
+                + " has an unread journal from before a rotation. If it stays closed although"
+                + " all members run, and you trust its disk, end the wait with:");
+        out.line("  " + member.consentCommand().get());
+      }
     }
-    for (JsonNode record : json.path("records_to_remove")) {
-      String wallet = record.path("wallet").asString("");
-      output()
-          .line(
-              "Record "
-                  + wallet
-                  + " counts in every majority, but "
-                  + record.path("why").asString("")
-                  + ":");
-      output().line("  nova-kms registry remove " + wallet);
+    if (members.stream().anyMatch(RotationView::isPrepared)) {
+      out.line("A rotation is prepared. See 'nova-kms rotate status'.");
     }
+    Map<Wallet, String> records = recordsToRemove(check);
+    long running = members.stream().filter(MemberReport::isRunning).count();
+    if (running < check.view().majority() && !records.isEmpty()) {
+      out.line(
+          "No majority runs, so removing records loses the values that only their nodes hold."
+              + " First read 'Most nodes are lost' in docs/guide/recover.md.");
+    }
+    records.forEach(
+        (wallet, why) -> {
+          out.line("Record " + wallet + " counts in every majority, but " + why + ":");
+          out.line("  nova-kms registry remove " + wallet);
+        });
   }
 }

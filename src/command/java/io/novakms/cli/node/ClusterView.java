@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * The members in the registry, and what each says about itself.
@@ -40,59 +40,42 @@ record ClusterView(List<MemberReport> members, Set<Wallet> superseded) {
 
   /** Asks all members of {@code registry} at once. */
   static ClusterView of(ChainSnapshot registry, ClusterNodes nodes) {
-    List<CompletableFuture<MemberReport>> asked =
-        registry.members().stream()
-            .filter(Member::isEligible)
-            .map(member -> inParallel(() -> ask(member.instance(), nodes)))
-            .toList();
-    List<MemberReport> members = new ArrayList<>();
-    asked.forEach(report -> members.add(report.join()));
+    List<Instance> eligible =
+        registry.members().stream().filter(Member::isEligible).map(Member::instance).toList();
+    List<MemberReport> members = new ArrayList<>(askAll(eligible, member -> ask(member, nodes)));
     registry.unknown().forEach((wallet, why) -> members.add(MemberReport.silent(wallet, "?", why)));
-    return new ClusterView(members, supersededIn(registry));
+    return new ClusterView(members, supersededAmong(eligible));
   }
 
-  private static Set<Wallet> supersededIn(ChainSnapshot registry) {
-    List<NodeAddress> newestFirst =
-        registry.members().stream()
-            .filter(Member::isEligible)
-            .map(Member::instance)
-            .sorted(Comparator.comparing(Instance::id).reversed())
-            .flatMap(instance -> ClusterNodes.addressOf(instance).stream())
-            .toList();
+  private static Set<Wallet> supersededAmong(List<Instance> members) {
     Set<URI> urls = new HashSet<>();
-    Set<Wallet> superseded = new HashSet<>();
-    for (NodeAddress node : newestFirst) {
-      if (!urls.add(node.url())) {
-        superseded.add(node.wallet());
-      }
-    }
-    return superseded;
+    return members.stream()
+        .sorted(Comparator.comparing(Instance::id).reversed())
+        .flatMap(instance -> ClusterNodes.addressOf(instance).stream())
+        .filter(node -> !urls.add(node.url()))
+        .map(NodeAddress::wallet)
+        .collect(Collectors.toSet());
   }
 
   /** Asks all of {@code known} at once. */
   static ClusterView of(LastKnownNodes known, ClusterNodes nodes) {
-    List<CompletableFuture<MemberReport>> asked =
-        known.nodes().stream()
-            .map(
-                node ->
-                    inParallel(
-                        () -> MemberReport.ask(node.wallet(), node.url(), nodes.transport())))
-            .toList();
-    return new ClusterView(asked.stream().map(CompletableFuture::join).toList());
+    return new ClusterView(
+        askAll(
+            known.nodes(), node -> MemberReport.ask(node.wallet(), node.url(), nodes.transport())));
   }
 
-  /** Runs {@code question} on a thread of its own. */
-  static <T> CompletableFuture<T> inParallel(Supplier<T> question) {
-    return CompletableFuture.supplyAsync(question, task -> new Thread(task).start());
+  /** Returns the answers for {@code members} in their order, after asking all of them at once. */
+  static <M, T> List<T> askAll(List<M> members, Function<M, T> question) {
+    return members.stream()
+        .gather(Gatherers.mapConcurrent(Math.max(1, members.size()), question))
+        .toList();
   }
 
   private static MemberReport ask(Instance instance, ClusterNodes nodes) {
+    String invalid = "its registered URL or key is invalid";
     return ClusterNodes.addressOf(instance)
         .map(node -> MemberReport.ask(node.wallet(), node.url(), nodes.transport()))
-        .orElseGet(
-            () ->
-                MemberReport.silent(
-                    instance.wallet(), instance.url(), "its registered URL or key is invalid"));
+        .orElseGet(() -> MemberReport.silent(instance.wallet(), instance.url(), invalid));
   }
 
   /** Returns the members' wallets. */

@@ -8,7 +8,6 @@ import io.novakms.cli.node.NodeSecret.Candidate;
 import io.novakms.model.SecretHash;
 import io.novakms.registrar.HashReset;
 import io.novakms.registry.ChainSnapshot;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,14 +38,10 @@ record Commit(
     /** A condition is not met, and nothing was sent. */
     REFUSED(ExitCode.REFUSED);
 
-    private final ExitCode code;
+    final ExitCode code;
 
     Outcome(ExitCode code) {
       this.code = code;
-    }
-
-    ExitCode code() {
-      return code;
     }
   }
 
@@ -64,9 +59,7 @@ record Commit(
     }
 
     List<String> lines() {
-      List<String> lines = new ArrayList<>(List.of(text));
-      problems.forEach(problem -> lines.add("  " + problem));
-      return lines;
+      return Output.listing(text, problems);
     }
   }
 
@@ -78,19 +71,16 @@ record Commit(
     Optional<Integer> next = secret.candidate().map(Candidate::generation);
     if (wanted.isPresent() && next.isPresent() && !wanted.equals(next)) {
       return refused(
-          List.of(
-              "The rotation under way leads to generation " + next.get() + ". Use that number"));
+          "The rotation under way leads to generation " + next.get() + ". Use that number");
     }
     if (wanted.filter(generation -> generation <= current).isPresent()) {
       return follow(new Candidate("active", current, secret.hash()), Optional.empty());
     }
     if (secret.prepared().isEmpty()) {
       return refused(
-          List.of(
-              "No rotation is prepared at this node, which has generation "
-                  + current
-                  + ". If an earlier commit was interrupted, see 'nova-kms rotate status'."
-                  + " Otherwise run 'nova-kms rotate prepare'"));
+          ("No rotation is prepared at this node, which has generation %s. If an earlier commit was"
+                  + " interrupted, see 'nova-kms rotate status'. Otherwise run 'nova-kms rotate prepare'")
+              .formatted(current));
     }
     return commit(secret, secret.prepared().get());
   }
@@ -107,8 +97,7 @@ record Commit(
       return follow(target, old);
     }
     if (!chain.masterSecretHash().equals(old)) {
-      return refused(
-          List.of("The chain's hash is not that of this node's secret. Check the settings"));
+      return refused("The chain's hash is not that of this node's secret. Check the settings");
     }
     output.progress("Checking the conditions at every member.");
     List<String> problems = NodeSecret.check(node, PROBLEMS);
@@ -139,7 +128,7 @@ record Commit(
             ? NodeSecret.check(node, PROBLEMS)
             : List.of("The rotation was committed or cancelled meanwhile");
     if (!problems.isEmpty()) {
-      throw new CommandException(ExitCode.REFUSED, String.join("\n", refused(problems).lines()));
+      throw CommandException.refused(String.join("\n", refused(problems).lines()));
     }
   }
 
@@ -170,16 +159,12 @@ record Commit(
     output.progress("The chain has the new hash " + target.hash() + ".");
     List<String> unfinished =
         watch.awaitMembers(chain.get(), target.generation()).unfinished(target.generation());
-    return unfinished.isEmpty()
-        ? ended(
-            Outcome.ROTATED,
-            target,
-            text + " Every member has it, and none has a journal left to rewrite.")
-        : new Result(
-            Outcome.UNFINISHED,
-            Optional.of(target),
-            text + " These members have not finished. Follow them with 'nova-kms rotate status':",
-            unfinished);
+    if (unfinished.isEmpty()) {
+      text += " Every member has it, and none has a journal left to rewrite.";
+      return ended(Outcome.ROTATED, target, text);
+    }
+    text += " These members have not finished. Follow them with 'nova-kms rotate status':";
+    return new Result(Outcome.UNFINISHED, Optional.of(target), text, unfinished);
   }
 
   private static Result pending(Candidate target, String why) {
@@ -189,6 +174,10 @@ record Commit(
 
   private static Result ended(Outcome outcome, Candidate target, String text) {
     return new Result(outcome, Optional.of(target), text, List.of());
+  }
+
+  private static Result refused(String problem) {
+    return refused(List.of(problem));
   }
 
   private static Result refused(List<String> problems) {

@@ -1,8 +1,8 @@
 package io.novakms.cli.node;
 
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.disk.DurableFiles;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.custody.CustodyFile;
@@ -42,26 +42,17 @@ record CustodyDownload(Path target) {
   CustodyFile save(String text, SecretHash candidate) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (parse(bytes, candidate).isEmpty()) {
-      throw new CommandException(
-          ExitCode.REFUSED,
+      throw CommandException.refused(
           "The node sent no valid custody file for the new secret, so the rotation is not prepared."
               + " Run 'nova-kms rotate abort'");
     }
     if (!exists()) {
-      NewFile.save(
-          target,
-          file -> {
-            file.write(bytes);
-            return target;
-          });
+      NewFile.save(target, DurableFiles.contentOf(bytes));
     }
-    return savedFor(candidate)
-        .orElseThrow(
-            () ->
-                new ToolException(
-                    target
-                        + " is not the new custody file, so the rotation is not prepared. Run the"
-                        + " command again with another file"));
+    String other =
+        " is not the new custody file, so the rotation is not prepared. Run the command again with"
+            + " another file";
+    return savedFor(candidate).orElseThrow(() -> new ToolException(target + other));
   }
 
   private boolean exists() {

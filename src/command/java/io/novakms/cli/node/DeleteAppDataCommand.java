@@ -4,7 +4,6 @@ import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.AppId;
-import io.novakms.tool.ToolException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,13 +35,11 @@ final class DeleteAppDataCommand extends NodeSubcommand {
     ObjectNode found = node.call(AdminOperation.CHECK_APP_DELETION, request);
     String summary = "App " + app + " is revoked, and has " + found.path("remaining") + " values.";
     if (isDryRun) {
-      output().result(found, () -> output().line(summary + " Nothing was deleted."));
+      output().result(found, summary + " Nothing was deleted.");
       return ExitCode.OK;
     }
-    output().progress(summary);
-    if (!isConfirmed && !input().confirms("Delete them at every member?")) {
-      throw new ToolException("Not confirmed. Nothing was deleted");
-    }
+    progress(summary);
+    input().confirm(isConfirmed, "Delete them at every member?", "deleted");
     ObjectNode result = deleteAll(node, request);
     boolean isComplete = result.path("complete").asBoolean(false);
     String text =
@@ -50,8 +47,8 @@ final class DeleteAppDataCommand extends NodeSubcommand {
             + result.path("deleted")
             + " values."
             + (isComplete ? "" : " More may exist at this or another member. Repeat the command.");
-    output().result(result, () -> output().line(text));
-    return okIf(isComplete);
+    output().result(result, text);
+    return ExitCode.okIf(isComplete);
   }
 
   private ObjectNode deleteAll(NodeAccess node, ObjectNode request) {
@@ -62,7 +59,7 @@ final class DeleteAppDataCommand extends NodeSubcommand {
       if (step.path("remaining").asLong(0) == 0 || step.path("deleted").asLong(0) == 0) {
         return step.put("deleted", total);
       }
-      output().progress("Deleted " + total + " values so far.");
+      progress("Deleted " + total + " values so far.");
     }
   }
 }

@@ -3,7 +3,7 @@ package io.novakms.cli.node;
 import io.novakms.admin.AdminOperation;
 import io.novakms.caller.CallException;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.journal.BackupNames;
 import io.novakms.tool.ProcessOutput;
@@ -40,14 +40,14 @@ final class Download {
   String name() {
     String name = chunk.path("file").asString("");
     if (!BackupNames.isGenerated(name)) {
-      throw new CommandException(ExitCode.REFUSED, "The node gave the backup an invalid name");
+      throw CommandException.refused("The node gave the backup an invalid name");
     }
     return name;
   }
 
   /** Returns the digits that the names of this cluster's backups may end with. */
   List<String> generations() {
-    return chunk.path("generations").valueStream().map(value -> value.asString("")).toList();
+    return Json.texts(chunk.path("generations"));
   }
 
   /** Writes all chunks to {@code file}, and returns this download. */

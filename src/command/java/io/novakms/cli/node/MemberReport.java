@@ -1,7 +1,11 @@
 package io.novakms.cli.node;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.caller.CallException;
 import io.novakms.caller.Transport;
+import io.novakms.cli.Json;
+import io.novakms.cli.Output;
 import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
@@ -10,8 +14,7 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
-import io.novakms.peer.UrlPolicy;
-import io.novakms.tool.ToolException;
+import io.novakms.tool.Machine;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the node at a registered URL says about itself.
@@ -37,18 +41,13 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns {@code url} in the form in which nodes compare URLs. */
   static URI baseOf(URI url) {
-    try {
-      return new UrlPolicy(false, true).check(url.toString());
-    } catch (IllegalArgumentException e) {
-      throw new ToolException("The node's URL is invalid: " + e.getMessage());
-    }
+    return parsed("The node's URL is invalid", () -> Machine.ANY_URL.check(url.toString()));
   }
 
   /** Asks the node at {@code url}, for which the registry has {@code wallet}. */
   static MemberReport ask(Wallet wallet, URI url, Transport transport) {
     try {
-      PeerHttp.Answer response =
-          transport.send(PeerHttp.Request.get(URI.create(url + "/status")), TIMEOUT);
+      PeerHttp.Answer response = transport.get(url, "/status", TIMEOUT);
       if (response.status() != PeerHttp.Head.OK) {
         String hint =
             response.status() == NOT_FOUND
@@ -106,7 +105,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns whether the node's gate is open, even if a failing audit log makes it refuse apps. */
   boolean isOpen() {
-    return isRunning() && status.at("/node/service_available").asBoolean(false);
+    return at("/node/service_available").asBoolean(false);
   }
 
   /** Returns whether the node's gate is open, or only an operator holds it closed. */
@@ -116,12 +115,12 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns whether the node says that it may still lack acknowledged writes. */
   boolean isCatchingUp() {
-    return isRunning() && !status.at("/node/vouches").asBoolean(true);
+    return !at("/node/vouches").asBoolean(true);
   }
 
   /** Returns whether the node says that it has yet to copy the other members' claims. */
   boolean awaitsClaims() {
-    return isRunning() && status.at("/node/awaits_claims").asBoolean(false);
+    return at("/node/awaits_claims").asBoolean(false);
   }
 
   /** Returns whether the node speaks only the original protocol, which has no catching up. */
@@ -131,10 +130,8 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns the rest of its grace period; empty outside it, whether or not it is drained. */
   Optional<Duration> graceLeft() {
-    JsonNode left = status.at("/node/grace_left_ms");
-    return isRunning() && left.isNumber()
-        ? Optional.of(Duration.ofMillis(left.asLong(0)))
-        : Optional.empty();
+    JsonNode left = at("/node/grace_left_ms");
+    return left.isNumber() ? Optional.of(Duration.ofMillis(left.asLong(0))) : Optional.empty();
   }
 
   /** Returns why it can't read the chain; empty outside the grace period. */
@@ -150,7 +147,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
         membership.isMissingNode()
             ? status.at("/cluster/total_instances").asInt(0) == members.size()
             : membership.path("settled").asBoolean(false)
-                && texts(membership.path("members"))
+                && Set.copyOf(Json.texts(membership.path("members")))
                     .equals(members.stream().map(Wallet::address).collect(Collectors.toSet()));
     return serves()
         && graceLeft().isEmpty()
@@ -164,15 +161,14 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return status.at("/cluster/unreachable_members").isArray()
         ? LenientJson.texts(status.at("/cluster/unreachable_members"), "wallet")
             .contains(other.address())
-        : seen.isArray() && !texts(seen).contains(other.address());
+        : seen.isArray() && !Json.texts(seen).contains(other.address());
   }
 
   /** Returns why this node declines to connect to {@code other}, in the words of its page. */
   Optional<String> rejectionOf(Wallet other) {
-    return status
-        .at("/cluster/unreachable_members")
+    return at("/cluster/unreachable_members")
         .valueStream()
-        .filter(missed -> isRunning() && missed.path("wallet").asString("").equals(other.address()))
+        .filter(missed -> missed.path("wallet").asString("").equals(other.address()))
         .map(missed -> missed.path("rejection").asString(""))
         .filter(why -> !why.isEmpty())
         .findFirst();
@@ -180,28 +176,30 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns the command that lets this member open, if it waits for an operator's consent. */
   Optional<String> consentCommand() {
-    String reason = status.at("/node/reason").asString("");
-    return isRunning() && reason.equals(Reason.JOURNAL_NEEDS_CONSENT.code())
+    return reported("reason").equals(Reason.JOURNAL_NEEDS_CONSENT.code())
         ? Optional.of("nova-kms node read-older-journal --node " + url)
         : Optional.empty();
   }
 
   /** Returns why it gave no status, or else what it reports about its URL and its data. */
   Optional<String> trouble() {
-    return Optional.of(
-            Stream.of(problem, reported("url_problem"), reported("data_problem"))
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining(". ")))
-        .filter(text -> !text.isEmpty());
+    return Stream.of(problem, reported("url_problem"), reported("data_problem"))
+        .filter(text -> !text.isEmpty())
+        .reduce((first, second) -> first + ". " + second);
   }
 
   /** Returns the node's findings about itself; missing if it is silent or native. */
   JsonNode findings() {
-    return isRunning() ? status.at("/node/findings") : MissingNode.getInstance();
+    return at("/node/findings");
+  }
+
+  /** Returns a part of the status, which is missing unless the registered node itself answered. */
+  JsonNode at(String pointer) {
+    return isRunning() ? status.at(pointer) : MissingNode.getInstance();
   }
 
   private String reported(String field) {
-    return isRunning() ? status.path("node").path(field).asString("") : "";
+    return at("/node/" + field).asString("");
   }
 
   /** Returns the state in a few words. */
@@ -223,7 +221,8 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return isReplaced() ? "another node answers" : "unreachable";
   }
 
-  private static Set<String> texts(JsonNode array) {
-    return array.valueStream().map(value -> value.asString("")).collect(Collectors.toSet());
+  /** Returns the start of a JSON object about this member. */
+  ObjectNode json() {
+    return Output.object().put("wallet", wallet.address()).put("url", url).put("state", state());
   }
 }

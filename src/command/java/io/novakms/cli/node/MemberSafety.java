@@ -5,7 +5,6 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.Output;
 import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.WalletKey;
 import java.nio.file.Path;
@@ -34,8 +33,7 @@ record MemberSafety(String url, JsonNode report, String problem) {
     }
     try (NodeAccess node =
         new SignedAccess(address.get(), operator, new HttpTransport(authorities))) {
-      return new MemberSafety(
-          member.url(), node.call(AdminOperation.CHECK_SAFETY, Output.object()), "");
+      return new MemberSafety(member.url(), node.call(AdminOperation.CHECK_SAFETY), "");
     } catch (CallException e) {
       return failed(member, e.getMessage());
     } catch (CommandException e) {

@@ -1,6 +1,7 @@
 package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
+import io.novakms.cli.Output;
 import java.time.Duration;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,6 +25,11 @@ interface NodeAccess extends AutoCloseable {
 
   /** Runs {@code operation} and returns its result. */
   ObjectNode call(AdminOperation operation, ObjectNode arguments);
+
+  /** Runs an operation that has no arguments. */
+  default ObjectNode call(AdminOperation operation) {
+    return call(operation, Output.object());
+  }
 
   @Override
   void close();

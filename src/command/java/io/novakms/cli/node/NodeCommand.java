@@ -2,20 +2,23 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
+import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.secret.SecretChoice;
 import io.novakms.trust.LossRemedies;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The group {@code nova-kms node}, and its subcommands that are one call each. */
 @Command(
     name = "node",
     description = "Inspect and control one running node, over HTTP or JMX.",
-    synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       StatusCommand.class,
       NodeCommand.Drain.class,
@@ -27,11 +30,11 @@ import tools.jackson.databind.JsonNode;
       BackupCommand.class,
       RestoreCommand.class,
       NodeCommand.ReadOlderJournal.class,
-      UseSecretCommand.class,
+      NodeCommand.UseSecret.class,
       AppsCommand.class,
       DeleteAppDataCommand.class,
       AcceptAppCommand.class,
-      ReadmitCommand.class
+      NodeCommand.Readmit.class
     },
     footer = {
       "  nova-kms node status --dir node-1",
@@ -52,9 +55,9 @@ public final class NodeCommand {
 
     @Override
     ExitCode run(NodeAccess node) {
-      output().progress("Draining for up to " + seconds + " s.");
+      progress("Draining for up to " + seconds + " s.");
       ExitCode code = deliver(node, AdminOperation.DRAIN, Output.object().put("seconds", seconds));
-      output().progress("The node serves no app until 'nova-kms node resume' or a restart.");
+      progress("The node serves no app until 'nova-kms node resume' or a restart.");
       return code;
     }
   }
@@ -66,14 +69,13 @@ public final class NodeCommand {
   static final class Resume extends NodeSubcommand {
     @Override
     ExitCode run(NodeAccess node) {
-      boolean serves =
-          node.call(AdminOperation.RESUME, Output.object()).path("result").asBoolean(false);
+      boolean serves = node.call(AdminOperation.RESUME).path("result").asBoolean(false);
       String text =
           serves
               ? "The node serves again."
               : "The drain has ended, but the node is closed. 'nova-kms node status' says why.";
-      output().result(Output.object().put("serving", serves), () -> output().line(text));
-      return okIf(serves);
+      output().result(Output.object().put("serving", serves), text);
+      return ExitCode.okIf(serves);
     }
   }
 
@@ -84,7 +86,7 @@ public final class NodeCommand {
   static final class Push extends NodeSubcommand {
     @Override
     ExitCode run(NodeAccess node) {
-      output().progress("Pushing for up to 30 s.");
+      progress("Pushing for up to 30 s.");
       return deliver(node, AdminOperation.PUSH, Output.object());
     }
   }
@@ -99,10 +101,10 @@ public final class NodeCommand {
 
     @Override
     ExitCode run(NodeAccess node) {
-      output().progress("Pulling for up to 60 s.");
+      progress("Pulling for up to 60 s.");
       var pulled = node.call(AdminOperation.PULL, Output.object().put("wallet", from.address()));
       output().result(pulled);
-      return okIf(pulled.path("complete").asBoolean(false));
+      return ExitCode.okIf(pulled.path("complete").asBoolean(false));
     }
   }
 
@@ -113,10 +115,9 @@ public final class NodeCommand {
   static final class Tick extends NodeSubcommand {
     @Override
     ExitCode run(NodeAccess node) {
-      boolean started =
-          node.call(AdminOperation.TICK, Output.object()).path("result").asBoolean(false);
+      boolean started = node.call(AdminOperation.TICK).path("result").asBoolean(false);
       String text = started ? "A tick has started." : "A tick is already running.";
-      output().result(Output.object().put("started", started), () -> output().line(text));
+      output().result(Output.object().put("started", started), text);
       return ExitCode.OK;
     }
   }
@@ -143,17 +144,17 @@ public final class NodeCommand {
     ExitCode run(NodeAccess node) {
       String all = String.join(",", wallets).replaceAll(",+", ",");
       if (all.equals("self")) {
-        output().progress("If a journal is damaged, " + LossRemedies.SALVAGE_PRICE + ".");
-        output().progress("A salvage can take up to 5 minutes.");
+        progress("If a journal is damaged, " + LossRemedies.SALVAGE_PRICE + ".");
+        progress("A salvage can take up to 5 minutes.");
       }
       JsonNode awaited =
           node.call(AdminOperation.LOST, Output.object().put("wallets", all)).path("result");
       String text =
           awaited.isEmpty()
               ? "The node waits for no member."
-              : "The node still waits for " + StatusCommand.joined(awaited) + ".";
-      output().result(Output.object().set("awaited_members", awaited), () -> output().line(text));
-      return okIf(awaited.isEmpty());
+              : "The node still waits for " + Json.joined(awaited) + ".";
+      output().result(Output.object().set("awaited_members", awaited), text);
+      return ExitCode.okIf(awaited.isEmpty());
     }
   }
 
@@ -167,9 +168,84 @@ public final class NodeCommand {
   static final class ReadOlderJournal extends NodeSubcommand {
     @Override
     ExitCode run(NodeAccess node) {
-      node.call(AdminOperation.READ_OLDER_JOURNAL, Output.object());
+      node.call(AdminOperation.READ_OLDER_JOURNAL);
       String text = "The node now reads its older journal. 'nova-kms node status' shows progress.";
-      output().result(Output.object().put("consented", true), () -> output().line(text));
+      output().result(Output.object().put("consented", true), text);
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "use-secret",
+      description = {
+        "Tell a node which master secret the cluster should have. The node then serves that secret"
+            + " if the chain names it, and offers its hash if the chain has none. This lasts for one"
+            + " hour, or until the node restarts.",
+        "With a secret that is unrelated to the former one, every key changes and all values read as"
+            + " absent. See docs/guide/recover.md."
+      },
+      footer = {
+        "  nova-kms node use-secret 0x"
+            + "290decd9548b62a8d60345a988386fc84ba6bc95484008f6362f93160ef3e563 --dir node-1",
+        "  nova-kms node use-secret new --node https://kms-1.example.org --key operator.json"
+      })
+  static final class UseSecret extends NodeSubcommand {
+    @Parameters(
+        paramLabel = "HASH",
+        description =
+            "The secret's hash, or 'new' to let the node generate one although files show an earlier"
+                + " secret.")
+    private String hash;
+
+    @Override
+    ExitCode run(NodeAccess node) {
+      JsonNode result = node.call(AdminOperation.USE_SECRET, Output.object().put("hash", hash));
+      String chosen = result.path("result").asString("");
+      String text =
+          chosen.equals(SecretChoice.NEW)
+              ? "For one hour, the node may generate a new secret if the chain has no hash and no"
+                  + " member has a secret."
+              : "For one hour, the node accepts "
+                  + chosen
+                  + ", and offers it if the chain has no hash.";
+      text += " 'nova-kms rotate status' shows the result.";
+      output().result(Output.object().put("chosen", chosen), text);
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "readmit",
+      description =
+          "Serve an instance, version or app again whose removal the chain has lost. The nodes refuse"
+              + " it until then. This applies to every member, unless one is native or older than 2.0.0:"
+              + " then repeat it at each node.",
+      footer = {
+        "  nova-kms node readmit 7 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed --dir node-1",
+        "  nova-kms node readmit 7 version-2 --node https://kms-1.example.org --key operator.json"
+      })
+  static final class Readmit extends NodeSubcommand {
+    @Parameters(index = "0", paramLabel = "APP", description = "The app's id in the registry.")
+    private AppId app;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "SUBJECT",
+        description = "As the refusal names it: the instance's wallet, version-ID, or app.")
+    private String subject;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean isConfirmed;
+
+    @Override
+    ExitCode run(NodeAccess node) {
+      progress(
+          "With your consent, it can use the app's keys and read its present secrets. If it"
+              + " should not, repeat its removal in the registry instead.");
+      input().confirm(isConfirmed, "Readmit it?", "changed");
+      ObjectNode request = Output.object().put("app", app.toString()).put("subject", subject);
+      ObjectNode result = node.call(AdminOperation.READMIT, request);
+      output().result(result, "The registry alone decides about it again.");
       return ExitCode.OK;
     }
   }

@@ -2,8 +2,7 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
-import io.novakms.cli.Output;
+import io.novakms.cli.Json;
 import io.novakms.model.SecretHash;
 import java.util.List;
 import java.util.Optional;
@@ -40,10 +39,9 @@ record NodeSecret(int generation, SecretHash hash, Optional<Candidate> candidate
    * @throws CommandException if the node has no secret
    */
   static NodeSecret at(NodeAccess node) {
-    JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+    JsonNode status = node.call(AdminOperation.STATUS);
     if (!status.hasNonNull("generation")) {
-      throw new CommandException(
-          ExitCode.REFUSED,
+      throw CommandException.refused(
           "The node has not verified a master secret since it started. After a reset of the hash,"
               + " nodes finish a prepared rotation by themselves: 'nova-kms rotate status' says"
               + " what each one waits for");
@@ -60,12 +58,7 @@ record NodeSecret(int generation, SecretHash hash, Optional<Candidate> candidate
 
   /** Has {@code node} ask all members, and returns the unmet conditions in {@code field}. */
   static List<String> check(NodeAccess node, String field) {
-    return texts(node.call(AdminOperation.ROTATE_CHECK, Output.object()).required(field));
-  }
-
-  /** Returns the texts of a JSON array. */
-  static List<String> texts(JsonNode array) {
-    return array.valueStream().map(value -> value.asString("")).toList();
+    return Json.texts(node.call(AdminOperation.ROTATE_CHECK).required(field));
   }
 
   /** Returns the candidate if its rotation is prepared. */

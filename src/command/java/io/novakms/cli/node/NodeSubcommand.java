@@ -8,7 +8,7 @@ import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
-import io.novakms.cli.Output;
+import io.novakms.cli.Json;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.config.TypedText;
@@ -19,6 +19,7 @@ import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,7 +41,7 @@ abstract class NodeSubcommand extends Subcommand {
   private URI url;
 
   @Mixin private WalletOptions wallet;
-  @Mixin private ClusterOptions cluster;
+  @Mixin ClusterOptions cluster;
 
   @Option(
       names = "--unregistered",
@@ -70,7 +71,7 @@ abstract class NodeSubcommand extends Subcommand {
       description =
           "The JMX user. The password comes from --password-file, KMS_JMX_PASSWORD or a"
               + " prompt.")
-  private String user;
+  private Optional<String> user;
 
   /** Does the work at {@code node}. */
   abstract ExitCode run(NodeAccess node);
@@ -90,31 +91,24 @@ abstract class NodeSubcommand extends Subcommand {
   /** Runs an operation that reports a delivery, and succeeds if every member has everything. */
   final ExitCode deliver(NodeAccess node, AdminOperation operation, ObjectNode arguments) {
     JsonNode delivery = node.call(operation, arguments);
-    output().result(delivery, () -> printDelivery(delivery));
-    return okIf(delivery.path("complete").asBoolean(false));
-  }
-
-  /** Prints what each other member took, and what it may lack. */
-  private void printDelivery(JsonNode delivery) {
-    output().line(delivery.path("summary").asString(""));
-    delivery
-        .path("delivered")
-        .forEach(member -> output().line("  sent     " + member.asString("")));
-    delivery.path("lacking").forEach(member -> output().line("  missing  " + member.asString("")));
+    List<String> lines = new ArrayList<>(List.of(delivery.path("summary").asString("")));
+    Json.texts(delivery.path("delivered")).forEach(member -> lines.add("  sent     " + member));
+    Json.texts(delivery.path("lacking")).forEach(member -> lines.add("  missing  " + member));
+    output().result(delivery, lines);
+    return ExitCode.okIf(delivery.path("complete").asBoolean(false));
   }
 
   /** Warns if backups would be useless after the loss of all nodes. It never fails a command. */
   final void warnWithoutCustodians(NodeAccess node) {
     try {
-      if (hasNoCustodians(node.call(AdminOperation.STATUS, Output.object()))) {
-        output()
-            .progress(
-                "Warning: this node has no custodians. A backup does not hold the master secret, so"
-                    + " it can't be read once the nodes are lost, unless you keep the secret's seed."
-                    + " Name custodians: see docs/guide/custody.md.");
+      if (hasNoCustodians(node.call(AdminOperation.STATUS))) {
+        progress(
+            "Warning: this node has no custodians. A backup does not hold the master secret, so"
+                + " it can't be read once the nodes are lost, unless you keep the secret's seed."
+                + " Name custodians: see docs/guide/custody.md.");
       }
     } catch (CallException | CommandException | ToolException e) {
-      output().progress("Warning: the node's custodians could not be checked: " + e.getMessage());
+      progress("Warning: the node's custodians could not be checked: " + e.getMessage());
     }
   }
 
@@ -128,15 +122,6 @@ abstract class NodeSubcommand extends Subcommand {
     return new NodeClient(MemberReport.baseOf(url), cluster.authorities());
   }
 
-  /** Returns the options that locate the cluster. */
-  final ClusterOptions cluster() {
-    return cluster;
-  }
-
-  static ExitCode okIf(boolean condition) {
-    return condition ? ExitCode.OK : ExitCode.REFUSED;
-  }
-
   private NodeAccess open() {
     if (Stream.of(url, directory, jmx).filter(Objects::nonNull).count() != 1) {
       throw new ToolException("Name the node with exactly one of --node, --dir and --jmx");
@@ -145,22 +130,10 @@ abstract class NodeSubcommand extends Subcommand {
       return new SignedAccess(address(), wallet.load(), new HttpTransport(cluster.authorities()));
     }
     if (directory != null) {
-      return new JmxAccess(JmxServer.in(directory, shell().environment(), this::password));
+      return JmxAccess.in(directory, shell().environment(), this::password);
     }
-    Optional<Path> wildFly = ClusterOptions.pathIn(shell(), "WILDFLY_HOME");
-    return new JmxAccess(
-        JmxServer.at(TypedText.unquoted(jmx), Optional.ofNullable(user), this::password, wildFly));
-  }
-
-  private List<NodeAddress> addresses(ClusterNodes nodes) {
-    try {
-      return nodes.addresses();
-    } catch (ChainException e) {
-      if (!usesLastKnownNodes()) {
-        throw e;
-      }
-      return nodes.lastKnown(e, MAX_UNREAD).nodes();
-    }
+    Optional<Path> wildFly = shell().path("WILDFLY_HOME");
+    return JmxAccess.at(TypedText.unquoted(jmx), user, this::password, wildFly);
   }
 
   private String password() {
@@ -181,11 +154,12 @@ abstract class NodeSubcommand extends Subcommand {
     Machine.world(cluster.authorities());
     String hint = ". Add --unregistered to rely on TLS and the node's own /status instead";
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      return addresses(nodes).stream()
-          .filter(node -> node.url().equals(base))
-          // After an enclave has restarted, the latest record at its URL is the valid one.
-          .reduce((earlier, later) -> later)
-          .orElseThrow(() -> new ToolException("The registry lists no node at " + base));
+      return (usesLastKnownNodes() ? nodes.addresses(MAX_UNREAD) : nodes.addresses())
+          .stream()
+              .filter(node -> node.url().equals(base))
+              // After an enclave has restarted, the latest record at its URL is the valid one.
+              .reduce((earlier, later) -> later)
+              .orElseThrow(() -> new ToolException("The registry lists no node at " + base));
     } catch (ToolException e) {
       throw new ToolException(e.getMessage() + hint);
     } catch (ChainException e) {

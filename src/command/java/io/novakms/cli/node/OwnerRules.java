@@ -11,17 +11,9 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /** Finds contracts that one key controls, or a key that everybody knows. */
-final class OwnerRules {
+record OwnerRules(OwnedContracts contracts, Inspection found) {
   private static final String HAND_OVER =
       "Hand it to a multisig. See docs/guide/departure.md#the-owners-key.";
-
-  private final OwnedContracts contracts;
-  private final Inspection found;
-
-  OwnerRules(OwnedContracts contracts, Inspection found) {
-    this.contracts = contracts;
-    this.found = found;
-  }
 
   /** Checks the owners of both registries, and the wallets to which they are offered. */
   void check(ClusterSettings cluster) {

@@ -1,17 +1,17 @@
 package io.novakms.cli.node;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
+import io.novakms.cli.Wait;
+import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.registry.Instance;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.JsonRpc;
-import io.novakms.registry.tx.PatientRpc;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
-import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms cluster replace}. */
 @Command(
@@ -59,17 +60,15 @@ final class ReplaceCommand extends Subcommand {
       while (true) {
         Replacement.Step step = next(nodes);
         if (step.isDone() || System.nanoTime() - deadline >= 0) {
-          output()
-              .result(
-                  Output.object().put("step", step.name()).put("text", step.text()),
-                  () -> output().line(step.text()));
-          return NodeSubcommand.okIf(step.isDone());
+          ObjectNode json = Output.object().put("step", step.name()).put("text", step.text());
+          output().result(json, step.text());
+          return ExitCode.okIf(step.isDone());
         }
         if (!step.equals(shown)) {
-          output().progress(step.text());
+          progress(step.text());
           shown = step;
         }
-        Pause.of(POLL);
+        Wait.sleep(POLL);
       }
     }
   }
@@ -87,16 +86,10 @@ final class ReplaceCommand extends Subcommand {
 
   /** A mistyped wallet would otherwise look like a record that has already been removed. */
   private void requireEverRegistered() {
-    ClusterSettings settings = cluster.settings();
-    try (JsonRpc provider = cluster.provider()) {
-      PatientRpc rpc = new PatientRpc(provider);
-      new OwnedContracts(rpc, settings.appRegistry(), settings.kmsRegistry())
-          .instance(old)
-          .filter(instance -> instance.appId().equals(settings.app()))
-          .orElseThrow(
-              () ->
-                  new ToolException(
-                      old + " was never a node of this cluster. See 'nova-kms cluster status'"));
-    }
+    Optional<AppId> app =
+        cluster.readContracts(contracts -> contracts.instance(old)).map(Instance::appId);
+    require(
+        app.isPresent() && app.get().equals(cluster.settings().app()),
+        old + " was never a node of this cluster. See 'nova-kms cluster status'");
   }
 }

@@ -61,12 +61,9 @@ record Replacement(Wallet old, String url) {
     if (cluster.member(fresh.get()).isEmpty()) {
       return new Step(
           "register",
-          "Register the new node, and give it ether so that it can set the secret's hash in a"
-              + " rotation: nova-kms registry register --node "
-              + url
-              + " && nova-kms registry fund "
-              + fresh.get()
-              + " 0.05");
+          ("Register the new node, and give it ether so that it can set the secret's hash in a"
+                  + " rotation: nova-kms registry register --node %s && nova-kms registry fund %s 0.05")
+              .formatted(url, fresh.get()));
     }
     return leaving.isPresent()
         ? remove("Keep the old node running, and remove its record")

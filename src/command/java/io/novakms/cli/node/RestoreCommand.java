@@ -118,7 +118,7 @@ final class RestoreCommand extends NodeSubcommand {
     if (source != null && !Files.isRegularFile(source)) {
       throw new ToolException(source + " does not exist, or is not a regular file");
     }
-    output().progress("Checking the backup.");
+    progress("Checking the backup.");
     if (app != null) {
       return copy(node);
     }
@@ -126,7 +126,7 @@ final class RestoreCommand extends NodeSubcommand {
   }
 
   private static Optional<SecretHash> secretOf(NodeAccess node) {
-    JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+    JsonNode status = node.call(AdminOperation.STATUS);
     return Optional.ofNullable(status.path("secret_hash").stringValue(null)).map(SecretHash::new);
   }
 
@@ -134,7 +134,7 @@ final class RestoreCommand extends NodeSubcommand {
     JsonNode report = read(node, AdminOperation.CHECK_BACKUP, options());
     output().result(report, () -> new RestoreOutput(output()).checked(report));
     warnWithoutCustodians(node);
-    return okIf(!warnIfIncomplete(report));
+    return ExitCode.okIf(!warnIfIncomplete(report));
   }
 
   private ExitCode copy(NodeAccess node) {
@@ -149,14 +149,13 @@ final class RestoreCommand extends NodeSubcommand {
     long erased = result.path("erased").asLong(0);
     if (erased > 0 && includesErased == null && !namesErasableKey()) {
       // A thief may have erased them, and a script would not notice that the copies lack them.
-      output()
-          .progress(
-              "Erased keys were left out. Add --include-erased to copy them, or --no-include-erased to accept that.");
+      progress(
+          "Erased keys were left out. Add --include-erased to copy them, or --no-include-erased to accept that.");
       return ExitCode.REFUSED;
     }
     long available = result.path("copied").asLong(0) + result.path("present").asLong(0);
     long wanted = result.path("values").asLong(0) - erased;
-    return okIf(available > 0 && available == wanted);
+    return ExitCode.okIf(available > 0 && available == wanted);
   }
 
   private boolean namesErasableKey() {
@@ -166,19 +165,13 @@ final class RestoreCommand extends NodeSubcommand {
   private ExitCode merge(NodeAccess node) {
     JsonNode restored = source == null ? byName(node, mergeOperation(), options()) : upload(node);
     JsonNode delivery = restored.path("delivery");
-    output()
-        .result(
-            restored,
-            () -> {
-              new RestoreOutput(output()).merged(restored);
-              new RestoreOutput(output()).replicated(delivery);
-            });
+    output().result(restored, () -> new RestoreOutput(output()).merged(restored));
     warnIfIncomplete(restored);
     JsonNode problem = restored.path("data_problem");
     if (problem.isString()) {
-      output().progress("The recovery is not finished: " + problem.asString("") + ".");
+      progress("The recovery is not finished: " + problem.asString("") + ".");
     }
-    return okIf(delivery.path("not_replicated").asLong(1) == 0 && !problem.isString());
+    return ExitCode.okIf(delivery.path("not_replicated").asLong(1) == 0 && !problem.isString());
   }
 
   private AdminOperation mergeOperation() {
@@ -191,7 +184,7 @@ final class RestoreCommand extends NodeSubcommand {
   private boolean warnIfIncomplete(JsonNode report) {
     boolean isIncomplete = BooleanNode.FALSE.equals(report.get("complete"));
     if (isIncomplete) {
-      output().progress("This backup was incomplete when it was made, so it may lack values.");
+      progress("This backup was incomplete when it was made, so it may lack values.");
     }
     return isIncomplete;
   }
@@ -211,10 +204,9 @@ final class RestoreCommand extends NodeSubcommand {
       return node.call(operation, request.put("file", name));
     } catch (CommandException | CallException e) {
       if (name.contains("/") || new File(name).isFile()) {
-        output()
-            .progress(
-                "NAME must be a backup in the node's KMS_DATA_DIR. To send a file from elsewhere,"
-                    + " use --upload FILE --node URL.");
+        progress(
+            "NAME must be a backup in the node's KMS_DATA_DIR. To send a file from elsewhere,"
+                + " use --upload FILE --node URL.");
       }
       throw e;
     }
@@ -223,7 +215,7 @@ final class RestoreCommand extends NodeSubcommand {
   /** The node cannot hold the file, so it is sent twice: a damaged backup must change nothing. */
   private ObjectNode upload(NodeAccess node) {
     send(node, options().put("merge", false));
-    output().progress("Merging the backup, and pushing it to the other members.");
+    progress("Merging the backup, and pushing it to the other members.");
     return send(node, options().put("merge", true).put("revive_deleted", revivesDeleted));
   }
 
@@ -240,7 +232,7 @@ final class RestoreCommand extends NodeSubcommand {
         }
         request.set("transfer", response.get("transfer"));
         if (offset > 0 && offset % Download.PROGRESS_BYTES == 0) {
-          output().progress("Sent " + (offset >> 20) + " MiB.");
+          progress("Sent " + (offset >> 20) + " MiB.");
         }
       }
     } catch (IOException e) {

@@ -1,19 +1,14 @@
 package io.novakms.cli.node;
 
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the results of {@code nova-kms node restore} as text. */
-final class RestoreOutput {
+record RestoreOutput(Output output) {
   private static final String LEDGERS = "0";
-
-  private final Output output;
-
-  RestoreOutput(Output output) {
-    this.output = output;
-  }
 
   /** Prints the result of a dry run. */
   void checked(JsonNode report) {
@@ -30,28 +25,17 @@ final class RestoreOutput {
     output.line("Nothing was changed.");
   }
 
-  /** Prints the totals of a merge. */
+  /** Prints the totals of a merge, and whether the other members have the records. */
   void merged(JsonNode report) {
     String lost =
         report.has("superseded") ? ", " + report.path("superseded") + " lost to newer ones" : "";
-    output.line(
-        "Restored "
-            + report.path("records")
-            + " records, "
-            + report.path("changed")
-            + " new"
-            + lost
-            + ".");
+    String text = "Restored %s records, %s new%s.";
+    output.line(text.formatted(report.path("records"), report.path("changed"), lost));
     apps(report, "changed");
-  }
-
-  /**
-   * Prints whether the other members have the records. The counts of the final push are left out,
-   * because most records are replicated before it, during the merge.
-   */
-  void replicated(JsonNode delivery) {
+    // The final push's counts are left out, because most records are replicated during the merge.
+    JsonNode delivery = report.path("delivery");
     output.line("Replication: " + delivery.path("summary").asString("") + ".");
-    delivery.path("lacking").forEach(member -> output.line("  missing  " + member.asString("")));
+    Json.texts(delivery.path("lacking")).forEach(member -> output.line("  missing  " + member));
   }
 
   /** Prints the result of copying one app's values. */

@@ -1,9 +1,13 @@
 package io.novakms.cli.node;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.CommandTerminal;
 import io.novakms.cli.ExitCode;
 import io.novakms.registrar.HashReset;
 import io.novakms.registrar.OwnerOptions;
+import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +40,7 @@ final class RotateCommitCommand extends NodeSubcommand {
       description =
           "The generation that prepare printed. If it is already in effect, send nothing and only"
               + " wait for the members. Use it in scripts.")
-  private Integer generation;
+  private Optional<Integer> generation;
 
   @Option(
       names = "--owner-key",
@@ -73,28 +77,30 @@ final class RotateCommitCommand extends NodeSubcommand {
     if (seconds < 0 || seconds > MAX_WAIT_SECONDS) {
       throw new ToolException("--wait must be from 0 to " + MAX_WAIT_SECONDS);
     }
-    if (generation != null && generation < 1) {
-      throw new ToolException("--generation must be 1 or more");
-    }
+    require(generation.orElse(1) >= 1, "--generation must be 1 or more");
     try (HashReset reset = openOwner();
-        ClusterNodes nodes = new ClusterNodes(cluster())) {
+        ClusterNodes nodes = new ClusterNodes(cluster)) {
       ChainWatch watch = new ChainWatch(nodes, output(), Duration.ofSeconds(seconds));
-      Commit.Result result =
-          new Commit(node, nodes, reset, watch, output()).run(Optional.ofNullable(generation));
+      Commit.Result result = new Commit(node, nodes, reset, watch, output()).run(generation);
       ObjectNode json = result.json().setAll(reset.result());
-      output().result(json, () -> result.lines().forEach(output()::line));
-      return result.outcome().code();
+      output().result(json, result.lines());
+      return result.outcome().code;
     }
   }
 
   private HashReset openOwner() {
-    return new HashReset(
-        new OwnerTerminal(shell(), input(), output(), Optional.ofNullable(ownerPassword)),
+    // The operator's key may have asked for a password just before.
+    Terminal terminal =
+        CommandTerminal.ofOwner(
+            this,
+            Optional.ofNullable(ownerPassword),
+            () -> progress("Opening the owner's key file."));
+    OwnerOptions owner =
         new OwnerOptions(
             Optional.ofNullable(ownerKey),
             Optional.ofNullable(safeBatch),
-            cluster().authorities(),
-            yes),
-        cluster().settings());
+            cluster.authorities(),
+            yes);
+    return new HashReset(terminal, owner, cluster.settings());
   }
 }

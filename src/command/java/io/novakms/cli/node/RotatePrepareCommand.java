@@ -2,6 +2,7 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Json;
 import io.novakms.cli.Output;
 import io.novakms.cli.node.NodeSecret.Candidate;
 import io.novakms.secret.custody.CustodyFile;
@@ -54,43 +55,36 @@ final class RotatePrepareCommand extends NodeSubcommand {
   ExitCode run(NodeAccess node) {
     NodeSecret secret = NodeSecret.at(node);
     Optional<CustodyDownload> download = Optional.ofNullable(target).map(CustodyDownload::new);
-    output().progress("Checking the conditions at every member.");
-    JsonNode check = node.call(AdminOperation.ROTATE_CHECK, Output.object());
-    List<String> problems = new ArrayList<>(NodeSecret.texts(check.required("problems")));
-    List<String> exposures = NodeSecret.texts(check.required(EXPOSURES));
-    if (acceptsExposure) {
-      warnOf(exposures);
+    progress("Checking the conditions at every member.");
+    JsonNode check = node.call(AdminOperation.ROTATE_CHECK);
+    List<String> problems = new ArrayList<>(Json.texts(check.required("problems")));
+    List<String> exposures = Json.texts(check.required(EXPOSURES));
+    if (acceptsExposure && !exposures.isEmpty()) {
+      Output.listing("Warning: " + EXPOSED, exposures).forEach(this::progress);
     } else if (!exposures.isEmpty()) {
       problems.addAll(exposures);
       problems.add(EXPOSED + " To rotate nevertheless, add --accept-exposure");
     }
     fileProblem(secret, download).ifPresent(problems::add);
     if (secret.custodians() == 0) {
-      output().progress(NodeSecret.NO_CUSTODIANS);
+      progress(NodeSecret.NO_CUSTODIANS);
     }
     if (isDryRun || !problems.isEmpty()) {
       return report(problems, exposures);
     }
 
-    output().progress("Giving the new generation to every member.");
+    progress("Giving the new generation to every member.");
     AdminOperation prepare =
         acceptsExposure ? AdminOperation.ROTATE_PREPARE_EXPOSED : AdminOperation.ROTATE_PREPARE;
-    JsonNode proposal = node.call(prepare, Output.object());
+    JsonNode proposal = node.call(prepare);
     Candidate candidate = Candidate.of(proposal.path("rotation"));
     Optional<CustodyFile> file =
         download.map(to -> to.save(proposal.path("custody_file").asString(""), candidate.hash()));
-    output().progress("Telling every member that the rotation is prepared.");
+    progress("Telling every member that the rotation is prepared.");
     node.call(
         AdminOperation.ROTATE_CONFIRM, Output.object().put("hash", candidate.hash().toString()));
     print(candidate, proposal.at("/rotation/recipients"), file, exposures);
     return ExitCode.OK;
-  }
-
-  private void warnOf(List<String> exposures) {
-    if (!exposures.isEmpty()) {
-      output().progress("Warning: " + EXPOSED);
-      exposures.forEach(exposure -> output().progress("  " + exposure));
-    }
   }
 
   private static Optional<String> fileProblem(
@@ -114,14 +108,8 @@ final class RotatePrepareCommand extends NodeSubcommand {
         problems.isEmpty()
             ? "All conditions are met. Nothing was changed."
             : "Nothing was changed, because these conditions are not met:";
-    output()
-        .result(
-            json,
-            () -> {
-              output().line(text);
-              problems.forEach(problem -> output().line("  " + problem));
-            });
-    return okIf(problems.isEmpty());
+    output().result(json, Output.listing(text, problems));
+    return ExitCode.okIf(problems.isEmpty());
   }
 
   private void print(
@@ -149,12 +137,8 @@ final class RotatePrepareCommand extends NodeSubcommand {
         });
     String first = file.isPresent() ? "Copy the custody file to a safe place. Then run" : "Run";
     String next = " 'nova-kms rotate commit --generation " + candidate.generation() + "'.";
-    output()
-        .result(
-            json,
-            () -> {
-              output().table(rows);
-              output().line("The rotation is prepared. " + first + next);
-            });
+    List<String> lines = Output.aligned(rows);
+    lines.add("The rotation is prepared. " + first + next);
+    output().result(json, lines);
   }
 }

@@ -22,6 +22,10 @@ import tools.jackson.databind.node.ObjectNode;
             + " either no rotation is under way or one is prepared. Needs no wallet.",
     footer = "  nova-kms rotate status --settings cluster.env")
 final class RotateStatusCommand extends Subcommand {
+  private static final String ORIGIN =
+      "The origin (KMS_SECRET_ORIGIN) has the hash %s. After a rotation that follows a weak image or"
+          + " a compromise, use the chain's hash instead.";
+
   @Mixin private ClusterOptions cluster;
 
   /** The state of the whole cluster. */
@@ -64,26 +68,14 @@ final class RotateStatusCommand extends Subcommand {
             .put("origin", view.origin().orElse(null));
     json.set("members", view.json());
     unfinished.forEach(json.putArray("unfinished")::add);
-    output()
-        .result(
-            json,
-            () -> {
-              output().table(view.rows());
-              output().line("");
-              hash.ifPresent(known -> output().line("The chain has the hash " + known + "."));
-              view.origin()
-                  .ifPresent(
-                      origin ->
-                          output()
-                              .line(
-                                  "The origin (KMS_SECRET_ORIGIN) has the hash "
-                                      + origin
-                                      + ". After a rotation that follows a weak image or a compromise, use the chain's hash instead."));
-              view.notes(hash).forEach(note -> output().line(note + "."));
-              output().line(phase.text);
-              unfinished.forEach(line -> output().line("  " + line));
-            });
-    return NodeSubcommand.okIf(phase == Phase.NONE || phase == Phase.PREPARED);
+    List<String> lines = Output.aligned(view.rows());
+    lines.add("");
+    hash.ifPresent(known -> lines.add("The chain has the hash " + known + "."));
+    view.origin().map(ORIGIN::formatted).ifPresent(lines::add);
+    view.notes(hash).forEach(note -> lines.add(note + "."));
+    lines.addAll(Output.listing(phase.text, unfinished));
+    output().result(json, lines);
+    return ExitCode.okIf(phase == Phase.NONE || phase == Phase.PREPARED);
   }
 
   private static Phase phase(boolean hasHash, List<String> pending, List<String> unfinished) {

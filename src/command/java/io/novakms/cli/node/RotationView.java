@@ -3,11 +3,9 @@ package io.novakms.cli.node;
 import io.novakms.cli.Output;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -30,16 +28,20 @@ record RotationView(List<MemberReport> members) {
   /** Returns the generation of {@code member}'s secret. A native node has only generation 0. */
   static Optional<Integer> generationOf(MemberReport member) {
     // A node that has loaded a secret reports null until the chain has confirmed it.
-    return field(member, "/node/master_secret_initialized").asBoolean(false)
-            && !field(member, GENERATION).isNull()
-        ? Optional.of(field(member, GENERATION).asInt(0))
+    return member.at("/node/master_secret_initialized").asBoolean(false)
+            && !member.at(GENERATION).isNull()
+        ? Optional.of(member.at(GENERATION).asInt(0))
         : Optional.empty();
   }
 
   /** Returns the candidate that {@code member} holds, or null. */
   static JsonNode rotationOf(MemberReport member) {
-    JsonNode rotation = field(member, ROTATION);
+    JsonNode rotation = member.at(ROTATION);
     return rotation.isObject() ? rotation : null;
+  }
+
+  static boolean isPrepared(MemberReport member) {
+    return member.at(ROTATION + "/state").asString("").equals("prepared");
   }
 
   /** Returns the members that have not finished moving to {@code generation}, with the reason. */
@@ -55,8 +57,7 @@ record RotationView(List<MemberReport> members) {
   Optional<String> origin() {
     List<String> all =
         members.stream()
-            .map(member -> field(member, SECRET + "origin").stringValue(null))
-            .filter(Objects::nonNull)
+            .flatMap(member -> text(member, SECRET + "origin").stream())
             .distinct()
             .toList();
     return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
@@ -81,16 +82,16 @@ record RotationView(List<MemberReport> members) {
   List<String> pending() {
     return members.stream()
         .filter(MemberReport::isRunning)
-        .map(member -> field(member, ROTATION))
-        .map(
-            rotation ->
-                rotation.path("state").asString("cancelled").equals("cancelled")
-                    ? ""
-                    : rotation.path("state").asString("")
-                        + " "
-                        + rotation.path("hash").asString(""))
+        .map(RotationView::candidateOf)
         .distinct()
         .toList();
+  }
+
+  private static String candidateOf(MemberReport member) {
+    String state = member.at(ROTATION + "/state").asString("cancelled");
+    return state.equals("cancelled")
+        ? ""
+        : state + " " + member.at(ROTATION + "/hash").asString("");
   }
 
   /** Returns one object for each member. */
@@ -98,16 +99,14 @@ record RotationView(List<MemberReport> members) {
     ArrayNode all = Output.object().arrayNode();
     for (MemberReport member : members) {
       ObjectNode json =
-          all.addObject()
-              .put("wallet", member.wallet().address())
-              .put("url", member.url())
-              .put("state", member.state())
+          member
+              .json()
               .put("generation", generationOf(member).orElse(null))
-              .put("served", field(member, SECRET + "served").stringValue(null))
-              .put("replaced", field(member, SECRET + "replaced").stringValue(null))
-              .put("journal_state", field(member, JOURNAL_STATE).stringValue(null))
-              .put("journal_rewrite", field(member, JOURNAL).stringValue(null));
-      json.set("rotation", rotationOf(member));
+              .put("served", member.at(SECRET + "served").stringValue(null))
+              .put("replaced", member.at(SECRET + "replaced").stringValue(null))
+              .put("journal_state", member.at(JOURNAL_STATE).stringValue(null))
+              .put("journal_rewrite", member.at(JOURNAL).stringValue(null));
+      all.add(json.set("rotation", rotationOf(member)));
     }
     return all;
   }
@@ -126,7 +125,7 @@ record RotationView(List<MemberReport> members) {
               member.state(),
               generationOf(member).map(String::valueOf).orElse("?"),
               rotation == null ? none : describe(rotation),
-              field(member, JOURNAL).asString(member.isRunning() ? "-" : "?")));
+              member.at(JOURNAL).asString(member.isRunning() ? "-" : "?")));
     }
     return rows;
   }
@@ -143,7 +142,7 @@ record RotationView(List<MemberReport> members) {
     if (!member.isRunning()) {
       return Optional.of("does not answer with its registered wallet");
     }
-    if (field(member, JOURNAL_STATE).asString("").equals("full")) {
+    if (member.at(JOURNAL_STATE).asString("").equals("full")) {
       return Optional.of("has a full disk, and refuses writes: free space in its KMS_DATA_DIR");
     }
     String state =
@@ -152,20 +151,16 @@ record RotationView(List<MemberReport> members) {
       return Optional.of("does not have generation " + generation + " (" + state + ")");
     }
     // A node that is closed for another reason may not have looked at its journal yet.
-    boolean isDrained = field(member, "/node/reason").asString("").equals("drained");
+    boolean isDrained = member.at("/node/reason").asString("").equals("drained");
     if (generationOf(member).isEmpty() || !member.isOpen() && !isDrained) {
       return Optional.of("is " + state);
     }
-    return field(member, JOURNAL).asString("complete").equals("complete")
+    return member.at(JOURNAL).asString("complete").equals("complete")
         ? Optional.empty()
         : Optional.of("has not finished rewriting its journal");
   }
 
   private static Optional<String> text(MemberReport member, String pointer) {
-    return Optional.ofNullable(field(member, pointer).stringValue(null));
-  }
-
-  private static JsonNode field(MemberReport member, String pointer) {
-    return member.isRunning() ? member.status().at(pointer) : MissingNode.getInstance();
+    return Optional.ofNullable(member.at(pointer).stringValue(null));
   }
 }

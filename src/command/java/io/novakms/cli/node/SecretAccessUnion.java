@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Combines the members' reports of who can obtain the master secret. Any one member suffices. */
 final class SecretAccessUnion {
@@ -23,12 +22,11 @@ final class SecretAccessUnion {
       return "unknown, because no member serves";
     }
     List<String> parties = new ArrayList<>(List.of(nodes(holders)));
-    custodians(holders)
-        .forEach(
-            (group, urls) ->
-                parties.add(
-                    group.threshold()
-                        + (urls.size() == holders.size() ? "" : " of " + String.join(", ", urls))));
+    for (Map.Entry<Group, List<String>> group : custodians(holders).entrySet()) {
+      List<String> urls = group.getValue();
+      String of = urls.size() == holders.size() ? "" : " of " + String.join(", ", urls);
+      parties.add(group.getKey().threshold() + of);
+    }
     boolean isComplete = members.stream().allMatch(MemberReport::isRunning);
     return String.join(SEPARATOR, parties)
         + (isComplete ? "" : " (unknown for the members that did not answer)");
@@ -36,23 +34,17 @@ final class SecretAccessUnion {
 
   /** A closed member, such as a drained one, may still hand the secret over. */
   private static boolean hasSecret(MemberReport member) {
-    return member.serves()
-        || member.isRunning()
-            && member.status().at("/node/master_secret_initialized").asBoolean(false);
+    return member.serves() || member.at("/node/master_secret_initialized").asBoolean(false);
   }
 
   /** "Any registered node" includes every image that another member names. */
   private static String nodes(List<MemberReport> holders) {
-    String images =
-        holders.stream()
-            .map(member -> parts(member)[0])
-            .distinct()
-            .collect(Collectors.joining("; or "));
+    List<String> images = holders.stream().map(member -> parts(member)[0]).distinct().toList();
     return holders.stream()
         .filter(member -> !SecretAccess.isRestrictedAt(member.status().path("node")))
         .map(member -> parts(member)[0])
         .findFirst()
-        .orElse(images);
+        .orElse(String.join("; or ", images));
   }
 
   private static Map<Group, List<String>> custodians(List<MemberReport> holders) {
@@ -71,10 +63,7 @@ final class SecretAccessUnion {
 
   /** Splits the line of {@link SecretAccess#describe} into the nodes and any custodians. */
   private static String[] parts(MemberReport member) {
-    return member
-        .status()
-        .at("/node/attestation/secret_access")
-        .asString(SecretAccess.through(member.wallet()))
-        .split(SEPARATOR, 2);
+    String unrestricted = SecretAccess.through(member.wallet());
+    return member.at("/node/attestation/secret_access").asString(unrestricted).split(SEPARATOR, 2);
   }
 }

@@ -9,7 +9,7 @@ import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.NodeCaller;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
+import io.novakms.cli.Wait;
 import io.novakms.crypto.WalletKey;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,8 +38,7 @@ final class SignedAccess implements NodeAccess {
       } catch (CallException e) {
         boolean isInDoubt = !changesNothing(operation, arguments) && e.mayHaveActed();
         if (e.status() == 404 && e.sealed().isMissingNode() && !isInDoubt) {
-          throw new CommandException(
-              ExitCode.UNAVAILABLE,
+          throw CommandException.unavailable(
               caller.node()
                   + " has no route for '"
                   + operation.word()
@@ -55,7 +54,7 @@ final class SignedAccess implements NodeAccess {
         if (attempt == MAX_ATTEMPTS || !isDeferred && !isLostChunk) {
           throw failed.report(e);
         }
-        Pause.of(PAUSE);
+        Wait.sleep(PAUSE);
       }
     }
   }

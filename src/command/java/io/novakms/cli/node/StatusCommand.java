@@ -2,14 +2,13 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
-import io.novakms.cli.Output;
+import io.novakms.cli.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
@@ -42,14 +41,9 @@ final class StatusCommand extends NodeSubcommand {
 
   @Override
   ExitCode run(NodeAccess node) {
-    JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+    JsonNode status = node.call(AdminOperation.STATUS);
     output().result(status, () -> output().table(rows(status)));
-    return okIf(status.path("serving").asBoolean(false));
-  }
-
-  /** Returns the texts of a JSON array, separated by commas. */
-  static String joined(JsonNode texts) {
-    return texts.valueStream().map(value -> value.asString("")).collect(Collectors.joining(", "));
+    return ExitCode.okIf(status.path("serving").asBoolean(false));
   }
 
   private static String gate(JsonNode status) {
@@ -84,7 +78,7 @@ final class StatusCommand extends NodeSubcommand {
       rows.add(List.of("rotation", fill(text, status.path("rotation"))));
     }
     if (!status.path("awaited_members").isEmpty()) {
-      rows.add(List.of("waits for", joined(status.path("awaited_members"))));
+      rows.add(List.of("waits for", Json.joined(status.path("awaited_members"))));
     }
     for (JsonNode peer : status.path("peers")) {
       String failure = peer.hasNonNull("failure") ? ", {failure}" : "";
@@ -92,9 +86,7 @@ final class StatusCommand extends NodeSubcommand {
       String text = "{wallet} {url}: {connection}, lag {lag}" + failure + ", " + push;
       rows.add(List.of("peer", fill(text, peer)));
     }
-    status
-        .path("rejected_instances")
-        .forEach(one -> rows.add(List.of("ignored", one.asString(""))));
+    Json.texts(status.path("rejected_instances")).forEach(one -> rows.add(List.of("ignored", one)));
     rows.addAll(settingRows(status.path("settings")));
     return rows;
   }
@@ -102,9 +94,9 @@ final class StatusCommand extends NodeSubcommand {
   private static List<List<String>> settingRows(JsonNode settings) {
     return Stream.of(
             Map.entry("the former ones are kept", settings.path("problem").asString("")),
-            Map.entry("these need a restart", joined(settings.path("pending_restart"))),
-            Map.entry("node.env is overridden for", joined(settings.path("overridden"))),
-            Map.entry("these have no effect as written", joined(settings.path("ignored"))))
+            Map.entry("these need a restart", Json.joined(settings.path("pending_restart"))),
+            Map.entry("node.env is overridden for", Json.joined(settings.path("overridden"))),
+            Map.entry("these have no effect as written", Json.joined(settings.path("ignored"))))
         .filter(row -> !row.getValue().isEmpty())
         .map(row -> List.of("settings", row.getKey() + ": " + row.getValue()))
         .toList();

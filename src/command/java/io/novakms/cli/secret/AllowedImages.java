@@ -3,7 +3,6 @@ package io.novakms.cli.secret;
 import io.novakms.attestation.Attestation;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.CommandException;
-import io.novakms.cli.ExitCode;
 import io.novakms.model.Measurement;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.NodeClient;
@@ -39,20 +38,18 @@ record AllowedImages(List<Measurement> images, AttestationCheck check, Optional<
               () -> proven.add(node));
     }
     if (proven.isEmpty()) {
-      throw new CommandException(
-          ExitCode.REFUSED, "No node proves an allowed image, so nothing was sent." + objections);
+      throw CommandException.refused(
+          "No node proves an allowed image, so nothing was sent." + objections);
     }
     return proven;
   }
 
   private Optional<String> objection(NodeAddress node) {
     try {
-      Optional<Measurement> image =
-          check
-              .ask(
-                  new NodeClient(node.url(), authorities),
-                  new NodeClient.ReportedIdentity(node.wallet(), node.publicKey()))
-              .map(Attestation::measurement);
+      NodeClient client = new NodeClient(node.url(), authorities);
+      NodeClient.ReportedIdentity registered =
+          new NodeClient.ReportedIdentity(node.wallet(), node.publicKey());
+      Optional<Measurement> image = check.ask(client, registered).map(Attestation::measurement);
       if (image.isEmpty()) {
         return Optional.of("it is not in an enclave");
       }

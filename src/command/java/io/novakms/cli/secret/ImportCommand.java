@@ -43,7 +43,7 @@ final class ImportCommand extends SecretSubcommand {
       names = "--format",
       paramLabel = "NAME",
       description = "env or properties. Default: what the file's name says, or else env.")
-  private SecretsFormat format;
+  private Optional<SecretsFormat> format;
 
   @Option(
       names = "--strict",
@@ -66,18 +66,10 @@ final class ImportCommand extends SecretSubcommand {
 
   @Override
   protected ExitCode run() {
-    Optional<Policy> policy = policyOption.read(input(), output());
+    Optional<Policy> policy = policyOption.read();
     Map<SecretName, byte[]> values = read();
-    ObjectNode result = Output.object();
-    ArrayNode stored = result.putArray("secrets");
-    try (RemoteSecrets secrets = openToStore()) {
-      secrets.startAtRandomNode();
-      if (!replaces) {
-        requireUnused(values.keySet(), secrets.list());
-      }
-      store(values, policy, secrets, stored);
-    }
-    output().result(result, () -> output().line("Secrets stored: " + stored.size()));
+    ArrayNode stored = storing(secrets -> store(values, policy, secrets));
+    output().result(Output.object().set("secrets", stored), "Secrets stored: " + stored.size());
     return ExitCode.OK;
   }
 
@@ -85,17 +77,16 @@ final class ImportCommand extends SecretSubcommand {
     List<String> ambiguities = new ArrayList<>();
     byte[] content = input().bytes(file, SetCommand.MAX_VALUE_BYTES);
     Map<SecretName, byte[]> values = new LinkedHashMap<>();
-    SecretsFormat.read(file, Optional.ofNullable(format), content, ambiguities::add)
-        .forEach(
-            (name, value) ->
-                values.put(
-                    parseName(prefix + name.text()), value.getBytes(StandardCharsets.UTF_8)));
+    Map<SecretName, String> texts = SecretsFormat.read(file, format, content, ambiguities::add);
+    texts.forEach(
+        (name, text) ->
+            values.put(parseName(prefix + name.text()), text.getBytes(StandardCharsets.UTF_8)));
     if (isStrict && !ambiguities.isEmpty()) {
       throw new ToolException(
           String.join("\n", ambiguities)
               + "\nNothing was stored. To store the values as docs/reference/commands.md says they are read, add --no-strict");
     }
-    ambiguities.forEach(ambiguity -> output().progress("WARNING: " + ambiguity));
+    ambiguities.forEach(ambiguity -> progress("WARNING: " + ambiguity));
     if (values.isEmpty()) {
       throw new ToolException("The file has no NAME=value line. Nothing was stored");
     }
@@ -114,17 +105,17 @@ final class ImportCommand extends SecretSubcommand {
               + ". Add --replace to overwrite them for good, or --prefix to use other names");
     }
     if (!list.path("complete").asBoolean(false)) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
+      throw CommandException.unavailable(
           "Nothing was stored, because the node can't tell whether these secrets exist. Try again, or add --replace");
     }
   }
 
-  private void store(
-      Map<SecretName, byte[]> values,
-      Optional<Policy> policy,
-      RemoteSecrets secrets,
-      ArrayNode stored) {
+  private ArrayNode store(
+      Map<SecretName, byte[]> values, Optional<Policy> policy, RemoteSecrets secrets) {
+    secrets.routes().caller().startAtRandomNode();
+    if (!replaces) {
+      requireUnused(values.keySet(), secrets.list());
+    }
     // Another admin may set one of the names after the list was read.
     ObjectNode condition = Output.object().put("if_absent", !replaces);
     Map<SecretName, ObjectNode> results = new ConcurrentHashMap<>();
@@ -135,12 +126,14 @@ final class ImportCommand extends SecretSubcommand {
           condition,
           (name, result) -> {
             results.put(name, result);
-            output().progress("Stored " + name + (values.get(name).length == 0 ? " (empty)" : ""));
+            progress("Stored " + name + (values.get(name).length == 0 ? " (empty)" : ""));
           });
-      values.keySet().forEach(name -> stored.add(results.get(name)));
+      return Output.object()
+          .arrayNode()
+          .addAll(values.keySet().stream().map(results::get).toList());
     } catch (CallException e) {
       String done = results.size() + " of " + values.size();
-      output().progress("Stopped after " + done + " secrets. Importing again needs --replace.");
+      progress("Stopped after " + done + " secrets. Importing again needs --replace.");
       throw e;
     }
   }

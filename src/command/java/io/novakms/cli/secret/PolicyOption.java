@@ -1,7 +1,6 @@
 package io.novakms.cli.secret;
 
-import io.novakms.cli.Input;
-import io.novakms.cli.Output;
+import io.novakms.cli.CommandPart;
 import io.novakms.cli.keys.JsonFile;
 import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
@@ -10,8 +9,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The option {@code --policy} of the commands that store secrets. */
-final class PolicyOption {
-  private static final int MAX_FILE_BYTES = 1 << 20;
+final class PolicyOption extends CommandPart {
 
   @Option(
       names = "--policy",
@@ -27,20 +25,20 @@ final class PolicyOption {
    *
    * @throws ToolException if a secret can't have this policy
    */
-  Optional<Policy> read(Input input, Output output) {
+  Optional<Policy> read() {
     if (file == null) {
       return Optional.empty();
     }
     if (file.toString().equals("-")) {
       throw new ToolException("--policy must name a file, because standard input is for values");
     }
-    Policy policy = Policy.parse(JsonFile.read(input, file, MAX_FILE_BYTES));
+    Policy policy = Policy.parse(JsonFile.read(input(), file));
     if (!policy.rules().isEmpty()) {
       throw new ToolException(
           file + " has 'allow', which is for signing keys. A secret's policy has only 'callers'");
     }
     if (policy.attested().isEmpty()) {
-      output.progress(
+      progress(
           "Warning: the policy has no callers.attested, so the registry's owner can still read the"
               + " secret as an invented instance.");
     }

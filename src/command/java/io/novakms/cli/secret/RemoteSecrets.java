@@ -1,12 +1,9 @@
 package io.novakms.cli.secret;
 
 import io.novakms.caller.Change;
-import io.novakms.caller.ClusterCaller;
-import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.ManagingCommand;
+import io.novakms.cli.AppRoutes;
 import io.novakms.cli.Output;
 import io.novakms.cli.SideBySide;
-import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
 import java.util.Base64;
@@ -20,30 +17,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** One app's secrets, at whichever node answers. */
-final class RemoteSecrets implements AutoCloseable {
-  private final AppId app;
-  private final ClusterNodes nodes;
-  private final ClusterCaller caller;
-
-  RemoteSecrets(ManagingCommand.Manager manager, ClusterNodes nodes, AllowedImages images) {
-    this.app = manager.app().orElseThrow();
-    this.nodes = nodes;
-    try {
-      this.caller = manager.caller().apply(nodes, images::select);
-    } catch (RuntimeException e) {
-      nodes.close();
-      throw e;
-    }
-  }
-
-  boolean isPinned() {
-    return nodes.isPinned();
-  }
-
-  /** Lets the next call begin at any node. */
-  void startAtRandomNode() {
-    caller.startAtRandomNode();
-  }
+record RemoteSecrets(AppRoutes routes) {
 
   /**
    * Stores a secret, and returns its name, version and time.
@@ -52,7 +26,7 @@ final class RemoteSecrets implements AutoCloseable {
    * @param options further fields of the request, such as a condition
    */
   ObjectNode set(SecretName name, byte[] value, Optional<Policy> policy, ObjectNode options) {
-    return shown(caller.change(setting(name, value, policy, options)));
+    return shown(routes.caller().change(setting(name, value, policy, options)));
   }
 
   /**
@@ -68,7 +42,7 @@ final class RemoteSecrets implements AutoCloseable {
     List<SecretName> names = List.copyOf(values.keySet());
     if (names.size() > 1 && takesBatches()) {
       new SecretBatches(
-              caller,
+              routes.caller(),
               route("batch"),
               name -> setting(name, values.get(name), policy, options),
               (name, response) -> onStored.accept(name, shown(response)))
@@ -81,11 +55,13 @@ final class RemoteSecrets implements AutoCloseable {
 
   /** A node can't seal its refusal of an unknown route, which would leave every write in doubt. */
   private boolean takesBatches() {
-    if (caller.keys().grant().isPresent()) {
+    if (routes.caller().keys().grant().isPresent()) {
       return true;
     }
-    Optional<ObjectNode> smallest = Optional.of(Output.object().put("limit", 1));
-    return caller.call("POST", route("list"), smallest).path("takes_batches").asBoolean(false);
+    return routes
+        .call("secrets/list", Output.object().put("limit", 1))
+        .path("takes_batches")
+        .asBoolean(false);
   }
 
   private Change setting(
@@ -104,18 +80,22 @@ final class RemoteSecrets implements AutoCloseable {
 
   /** Deletes a secret. */
   ObjectNode delete(SecretName name, ObjectNode options) {
-    return caller.change(write("delete", name, options)).asObject().retain("name", "deleted");
+    return routes
+        .caller()
+        .change(write("delete", name, options))
+        .asObject()
+        .retain("name", "deleted");
   }
 
   /** Returns all pages of the list as one. */
   ObjectNode list() {
-    ObjectNode all = Output.object().put("app_id", app.value());
+    ObjectNode all = Output.object().put("app_id", routes.app().value());
     ArrayNode secrets = all.putArray("secrets");
     boolean isComplete = true;
     ObjectNode request = Output.object();
     JsonNode page;
     do {
-      page = caller.call("POST", route("list"), Optional.of(request));
+      page = routes.call("secrets/list", request);
       page.path("secrets").forEach(secrets::add);
       isComplete &= page.path("complete").asBoolean(false);
       request.set("after", page.get("next"));
@@ -134,11 +114,6 @@ final class RemoteSecrets implements AutoCloseable {
   }
 
   private String route(String operation) {
-    return "/apps/" + app + "/secrets/" + operation;
-  }
-
-  @Override
-  public void close() {
-    nodes.close();
+    return routes.path("secrets/" + operation);
   }
 }

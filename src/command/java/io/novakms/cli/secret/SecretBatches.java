@@ -20,33 +20,18 @@ import tools.jackson.databind.node.MissingNode;
 /**
  * Stores many secrets in few requests. A secret that its batch did not store is sent alone, and
  * keeps its identity if the batch may have stored it, so that it takes effect once.
+ *
+ * @param route the route for batches
+ * @param newWrite describes the single request for a secret, with a new identity
+ * @param onStored gets each node's response for a stored secret, in any thread
  */
-final class SecretBatches {
+record SecretBatches(
+    ClusterCaller caller,
+    String route,
+    Function<SecretName, Change> newWrite,
+    BiConsumer<SecretName, JsonNode> onStored) {
   /** This much passes a link of 2 Mbit/s well within the time limit of a request. */
   private static final int MAX_CHARS = 250_000;
-
-  private final ClusterCaller caller;
-  private final String route;
-  private final Function<SecretName, Change> newWrite;
-  private final BiConsumer<SecretName, JsonNode> onStored;
-
-  /**
-   * Sends nothing yet.
-   *
-   * @param route the route for batches
-   * @param newWrite describes the single request for a secret, with a new identity
-   * @param onStored gets each node's response for a stored secret, in any thread
-   */
-  SecretBatches(
-      ClusterCaller caller,
-      String route,
-      Function<SecretName, Change> newWrite,
-      BiConsumer<SecretName, JsonNode> onStored) {
-    this.caller = caller;
-    this.route = route;
-    this.newWrite = newWrite;
-    this.onStored = onStored;
-  }
 
   /**
    * Stores the secrets, one batch after another.

@@ -1,31 +1,25 @@
 package io.novakms.cli.secret;
 
+import static io.novakms.tool.Checks.parsed;
+
 import io.novakms.attestation.AttestationVerifier;
-import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ManagingCommand;
-import io.novakms.cli.PinOption;
 import io.novakms.config.TypedText;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
 import io.novakms.registry.VersionListing;
-import io.novakms.registry.rpc.JsonRpc;
-import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.AttestationCheck;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Measurements;
-import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.UnnamedImage;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.Mixin;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /** A subcommand of {@code nova-kms secret}, with the options that all of them have. */
 abstract class SecretSubcommand extends ManagingCommand {
-  @Mixin private ClusterOptions cluster;
-  @Mixin private PinOption pin;
 
   @Option(
       names = "--measurement",
@@ -40,46 +34,39 @@ abstract class SecretSubcommand extends ManagingCommand {
       names = "--root",
       paramLabel = "SHA256",
       description = "The root certificate of attestations, for emulated enclaves. Default: AWS's.")
-  private String root;
+  private Optional<String> root;
 
   /** Parses a secret's name. */
   static SecretName parseName(String text) {
-    try {
-      return new SecretName(text);
-    } catch (IllegalArgumentException e) {
-      throw new ToolException("The name is invalid: " + e.getMessage());
-    }
+    return parsed("The name is invalid", () -> new SecretName(text));
   }
 
-  /** Loads the keys and finds the nodes. The caller closes the result. */
-  final RemoteSecrets open() {
-    AllowedImages images = allowedImages();
-    Manager manager = manager(false);
-    return new RemoteSecrets(manager, new ClusterNodes(cluster, pin.of(cluster, manager)), images);
+  /** Loads the keys, finds the nodes, and returns the result of {@code work}. */
+  final <T> T withSecrets(Function<RemoteSecrets, T> work) {
+    AllowedImages images = parsed("--measurement or --root is invalid", this::allowedImages);
+    return manage(false, images::select, routes -> work.apply(new RemoteSecrets(routes)));
   }
 
   /**
-   * As {@link #open}, for a command that sends a secret's value. The registry's owner can list any
-   * program as a node, and only an image or a pinned cluster key tells it from an enclave.
+   * As {@link #withSecrets}, for a command that sends a secret's value. The registry's owner can
+   * list any program as a node, and only an image or a pinned cluster key tells it from an enclave.
    */
-  final RemoteSecrets openToStore() {
+  final <T> T storing(Function<RemoteSecrets, T> work) {
     if (!images().isEmpty()) {
-      return open();
+      return withSecrets(work);
     }
     String risk = UnnamedImage.SECRET.warningUnder(cluster.settings());
-    RemoteSecrets secrets = open();
-    try {
-      if (measurements.isEmpty() && !secrets.isPinned() && hasEnclaveImage()) {
-        throw new ToolException(
-            ("Nothing was sent. A version of the KMS was enrolled as an enclave image, and " + risk)
-                + ". Name the nodes' image with --measurement, or add --measurement none to trust"
-                + " the registry's owner");
-      }
-      return secrets;
-    } catch (RuntimeException e) {
-      secrets.close();
-      throw e;
-    }
+    return withSecrets(
+        secrets -> {
+          if (measurements.isEmpty() && !secrets.routes().isPinned() && hasEnclaveImage()) {
+            throw new ToolException(
+                ("Nothing was sent. A version of the KMS was enrolled as an enclave image, and "
+                        + risk)
+                    + ". Name the nodes' image with --measurement, or add --measurement none to trust"
+                    + " the registry's owner");
+          }
+          return work.apply(secrets);
+        });
   }
 
   private List<String> images() {
@@ -93,28 +80,16 @@ abstract class SecretSubcommand extends ManagingCommand {
    * asked, because a false node would deny being an enclave.
    */
   private boolean hasEnclaveImage() {
-    ClusterSettings settings = cluster.settings();
-    try (JsonRpc provider = cluster.provider()) {
-      OwnedContracts registry =
-          new OwnedContracts(
-              new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());
-      return registry.versions(registry.app(settings.app())).stream()
-          .anyMatch(VersionListing::isMeasured);
-    }
+    AppId kms = cluster.settings().app();
+    return cluster.readContracts(registry -> registry.versions(registry.app(kms))).stream()
+        .anyMatch(VersionListing::isMeasured);
   }
 
   private AllowedImages allowedImages() {
-    try {
-      AttestationVerifier verifier =
-          Optional.ofNullable(root)
-              .map(AttestationVerifier::new)
-              .orElseGet(AttestationVerifier::new);
-      return new AllowedImages(
-          images().stream().map(Measurements::image).toList(),
-          new AttestationCheck(verifier, CryptoProviders.available().random()),
-          cluster.authorities());
-    } catch (IllegalArgumentException e) {
-      throw new ToolException("--measurement or --root is invalid: " + e.getMessage());
-    }
+    AttestationVerifier verifier = AttestationCheck.verifier(root);
+    return new AllowedImages(
+        images().stream().map(Measurements::image).toList(),
+        new AttestationCheck(verifier, CryptoProviders.available().random()),
+        cluster.authorities());
   }
 }

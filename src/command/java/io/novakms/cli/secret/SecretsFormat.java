@@ -37,19 +37,16 @@ enum SecretsFormat {
   private static Optional<SecretsFormat> of(Path file) {
     String[] parts = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT).split("\\.");
     for (int i = parts.length - 1; i > 0; i--) {
-      switch (parts[i]) {
-        case "env":
-          return Optional.of(ENV);
-        case "properties":
-          return Optional.of(PROPERTIES);
-        case "yaml", "yml", "toml", "ini":
-          throw new ToolException(
-              "A ."
-                  + parts[i]
-                  + " file has other quotes, escapes and comments than .env. "
-                  + LookAlikes.CONVERT
-                  + ". If it really is .env, pass --format env. Nothing was stored");
-        default:
+      if (parts[i].matches("env|properties")) {
+        return Optional.of(parts[i].equals("env") ? ENV : PROPERTIES);
+      }
+      if (parts[i].matches("yaml|yml|toml|ini")) {
+        throw new ToolException(
+            "A ."
+                + parts[i]
+                + " file has other quotes, escapes and comments than .env. "
+                + LookAlikes.CONVERT
+                + ". If it really is .env, pass --format env. Nothing was stored");
       }
     }
     return Optional.empty();

@@ -1,5 +1,7 @@
 package io.novakms.cli.secret;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.SecretName;
@@ -60,7 +62,7 @@ final class SetCommand extends SecretSubcommand {
       names = "--if-version",
       paramLabel = "VERSION",
       description = "Fail unless the secret has this version, as shown by 'secret list'.")
-  private String ifVersion;
+  private Optional<String> ifVersion;
 
   @Mixin private PolicyOption policyOption;
 
@@ -73,10 +75,8 @@ final class SetCommand extends SecretSubcommand {
     }
     SecretName secret = parseName(name);
     ObjectNode fields = fields();
-    Optional<Policy> policy = policyOption.read(input(), output());
-    try (RemoteSecrets secrets = openToStore()) {
-      output().result(secrets.set(secret, value(secret), policy, fields));
-    }
+    Optional<Policy> policy = policyOption.read();
+    output().result(storing(secrets -> secrets.set(secret, value(secret), policy, fields)));
     return ExitCode.OK;
   }
 
@@ -86,7 +86,7 @@ final class SetCommand extends SecretSubcommand {
     }
     ObjectNode fields = Output.object().put("if_absent", ifAbsent);
     Optional.ofNullable(ttlSeconds).ifPresent(seconds -> fields.put("ttl_ms", seconds * 1_000L));
-    Optional.ofNullable(ifVersion).ifPresent(version -> fields.put("if_version", version));
+    ifVersion.ifPresent(version -> fields.put("if_version", version));
     return fields;
   }
 
@@ -102,11 +102,9 @@ final class SetCommand extends SecretSubcommand {
             .filter(line -> line.chars().noneMatch(c -> c < ' ' && c != '\t'))
             .map(line -> line.getBytes(StandardCharsets.UTF_8))
             .orElse(read);
-    if (value.length == 0) {
-      throw new ToolException("The value is empty. Add --exact to store an empty value");
-    }
+    require(value.length != 0, "The value is empty. Add --exact to store an empty value");
     if (!Arrays.equals(value, read)) {
-      output().progress("The line break or byte order mark is not stored. --exact keeps it.");
+      progress("The line break or byte order mark is not stored. --exact keeps it.");
     }
     return value;
   }

@@ -74,6 +74,6 @@ class ForkEffectsTest {
   }
 
   private static String explanation(JsonNode policy) {
-    return String.join(" ", PolicySentences.of(Policy.parse(policy)));
+    return String.join(" ", PolicySentences.of(Policy.parse(policy), TokenUnits.WELL_KNOWN));
   }
 }

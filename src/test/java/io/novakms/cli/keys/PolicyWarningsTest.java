@@ -375,7 +375,8 @@ class PolicyWarningsTest {
         .hasSizeGreaterThan(50)
         .allSatisfy(
             policy -> {
-              assertThat(PolicySentences.of(policy)).hasSizeGreaterThan(policy.rules().size());
+              assertThat(PolicySentences.of(policy, TokenUnits.WELL_KNOWN))
+                  .hasSizeGreaterThan(policy.rules().size());
               assertThat(PolicyWarnings.of(policy))
                   .noneMatch(warning -> warning.contains("chain 0, there"));
             });
