@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -82,18 +83,22 @@ final class AppCopier {
     }
 
     private void requireSpace(List<DataRecord> values) {
-      long needed =
+      LongSummaryStatistics sizes =
           values.stream()
               .filter(value -> withoutWriting(value).isEmpty())
               .mapToLong(value -> value.chargedBytes() + 2L * request.target().length())
-              .sum();
-      long free = store.limits().quotaOf(request.app()) - stored().storage(request.app()).bytes();
-      if (needed > Math.max(0, free)) {
+              .summaryStatistics();
+      long used = stored().storage(request.app()).bytes();
+      long free = Math.max(0, store.limits().quotaOf(request.app()) - used);
+      if (sizes.getSum() > free) {
+        String remedy =
+            sizes.getMin() <= free
+                ? "Choose fewer values with --prefix"
+                : "Raise it in KMS_APP_STORAGE_EXCEPTIONS, or have the app delete values";
         throw new KmsException(
             KmsException.Kind.CONFLICT,
-            ("nothing was copied: the copies need " + needed + " bytes, and the app's quota")
-                + (" has " + Math.max(0, free) + " left. Choose fewer")
-                + " values with --prefix");
+            "nothing was copied: the copies need %s bytes, and the app's quota has %s left. %s"
+                .formatted(sizes.getSum(), free, remedy));
       }
     }
 

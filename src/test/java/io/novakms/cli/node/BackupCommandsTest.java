@@ -353,6 +353,17 @@ class BackupCommandsTest {
         .contains("Copied 1 of 1");
   }
 
+  @Test
+  void quotaWithoutRoomForAnyCopyAdvisesRaisingIt() {
+    node.store("large", "x".repeat(11_000));
+
+    Result refused = copy(download(), "a", "--prefix", "large");
+
+    assertThat(refused.err())
+        .contains("nothing was copied", "KMS_APP_STORAGE_EXCEPTIONS")
+        .doesNotContain("--prefix");
+  }
+
   private void restart(Map<String, String> changes) throws IOException {
     Map<String, String> settings = new HashMap<>(SEEDED);
     settings.putAll(changes);
