@@ -42,7 +42,9 @@ for (const [name, meant] of Object.entries(NAMES.refused)) {
 }
 
 test('only other unknown names get a warning, once and without their values', (t) => {
-  const blank = Object.fromEntries(NAMES.accepted.map((name) => [name, '']));
+  // A blank file of a grant is an error of its own.
+  const accepted = NAMES.accepted.filter((name) => !name.endsWith('_GRANT_FILE'));
+  const blank = Object.fromEntries(accepted.map((name) => [name, '']));
   const unknown = Object.fromEntries(NAMES.reported.map((name) => [name, 'hunter2']));
   const warnings = environment(t, { ...blank, ...unknown, ...NODES, [PIN]: KEY });
   WAYS.forEach((build) => build());

@@ -139,7 +139,13 @@ class PinSettingTest {
   @Test
   void onlyOtherUnknownNamesCauseAWarning() throws IOException {
     TestShell shell = withFile("");
-    names().get("accepted").forEach(name -> shell.with(name.asString(), ""));
+    // A blank file of a grant is an error of its own.
+    names()
+        .get("accepted")
+        .valueStream()
+        .map(JsonNode::asString)
+        .filter(name -> !name.endsWith("_GRANT_FILE"))
+        .forEach(name -> shell.with(name, ""));
     names().get("reported").forEach(name -> shell.with(name.asString(), "hunter2"));
 
     assertThat(shell.with(PIN, SIGNER).run("derive", "disk").ok().err().lines())
