@@ -44,8 +44,8 @@ export interface RegistryOptions {
   address: string;
   /** The app that the nodes are instances of. */
   kmsAppId: bigint | number | string;
-  /** A chain provider that you trust. */
-  rpcUrl: string;
+  /** A chain provider that you trust. The constructor throws if it is undefined. */
+  rpcUrl: string | undefined;
   /** A PEM file with the provider's certificate authority, if it is not a public one. */
   caFile?: string;
   /** Whether the public authorities are trusted beside those in `caFile`. */
@@ -101,7 +101,7 @@ export class Registry implements Directory {
     this.#address = readAddress('address', address);
     this.#appId = readUnsigned('kmsAppId', kmsAppId);
     this.#listCall = callData('getActiveInstances(uint256)', this.#appId);
-    this.#url = readUrl('rpcUrl', rpcUrl);
+    this.#url = readUrl('rpcUrl', rpcUrl ?? '');
     this.#http = new Http(caFile, { isExtra: trustsPublic });
     this.#provider = new ChainProvider(this.#http, this.#url);
   }

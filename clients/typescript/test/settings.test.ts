@@ -54,6 +54,10 @@ test('only other unknown names get a warning, once and without their values', (t
   );
 });
 
+test('a registry needs a provider', () => {
+  assert.throws(() => new Registry({ address: KEY, kmsAppId: 1, rpcUrl: undefined }), /rpcUrl must be/);
+});
+
 test('nodes from the registry need a pin or none', (t) => {
   environment(t, {});
   for (const build of WAYS) assert.throws(build, /CLUSTER_KEY is not set.*nova-kms app-env.*'none'/);
