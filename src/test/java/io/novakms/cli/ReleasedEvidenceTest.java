@@ -56,6 +56,21 @@ class ReleasedEvidenceTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = "3.0.0")
+  void auditFilesGiveAHoldersCallByItsIssuer(FrozenCluster frozen) throws IOException {
+    Path a = frozen.unpack("a", directory);
+    Path b = frozen.unpack("b", directory);
+
+    Result calls = new TestShell().run("audit", "--wallet", frozen.wallet("app"), a, b).ok();
+
+    assertThat(calls.out().lines().map(StrictJson::value))
+        .filteredOn(
+            event -> event.path("wallet").asString("").equals(frozen.wallet("job").address()))
+        .map(event -> event.required("grant").asString())
+        .containsOnly("report");
+  }
+
+  @ParameterizedTest
   @MethodSource("withProofs")
   void proofVerifies(FrozenCluster frozen) throws IOException {
     Path proof = frozen.unpack("proof.json", directory);

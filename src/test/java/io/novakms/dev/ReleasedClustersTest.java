@@ -239,6 +239,11 @@ class ReleasedClustersTest {
     for (String field : List.of("keys", "generations", "locks", "revision")) {
       assertThat(listed.get(field)).as(field).isEqualTo(frozen.json("keys.json").required(field));
     }
+    if (frozen.isAtLeast("3.0.0")) {
+      for (String field : List.of("grants", "revoked")) {
+        assertThat(listed.get(field)).as(field).isEqualTo(frozen.json("keys.json").required(field));
+      }
+    }
     assertDisabled("agent-7");
     assertThat(shell.run("derive", "database", "--json").err()).contains("generation_retired");
     assertThat(shell.run("derive", "database", "--json", "--app-keys", laterApp()).err())

@@ -96,6 +96,18 @@ class ReleasedRecordsTest {
         .containsExactly("0 run/0/" + frozen.wallet("c-displaced") + "-0", "2 deleted");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = "3.0.0")
+  void journalKeepsItsClaimsAcrossARotation(FrozenCluster frozen, @TempDir Path directory)
+      throws IOException {
+    Path data = frozen.unpack("a/data", directory);
+
+    LoadedClaims claims = read(frozen, data, "a", change -> {}).claims().loaded();
+
+    assertThat(claims.standing()).isPresent();
+    assertThat(claims.entries()).map(ClaimEntry::key).contains("second");
+  }
+
   /** The mark is an empty file, so its name is its whole format. */
   @Test
   void markOfAReplacedJournalIsFound(@TempDir Path directory) throws IOException {

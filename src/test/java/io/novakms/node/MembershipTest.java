@@ -110,6 +110,18 @@ class MembershipTest {
     assertThat(same.isOfOtherWallet()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = "3.0.0")
+  void fileNamesTheRegistrationUnderWhichTheNodeOpened(FrozenCluster frozen) throws IOException {
+    Files.write(directory.resolve("membership"), frozen.bytes("a/data/membership"));
+    String[] words = frozen.text("a/data/membership").strip().split(" ");
+
+    assertThat(restarted(frozen.wallet("a")).read())
+        .contains(
+            new Membership(Long.parseLong(words[0]), Phase.MEMBER, Long.parseLong(words[2]), false)
+                .withRegistration(Long.parseLong(words[6])));
+  }
+
   @Test
   void nodeWithAnotherWalletKnowsThatItWasNoMemberYet() throws IOException {
     Membership.Store other = restarted(Members.wallet(2));

@@ -29,7 +29,7 @@ public record FrozenCluster(String release) {
   private static final List<String> RELEASES =
       List.of(
           "1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0", "1.6.0", "1.7.0", "1.8.0", "1.9.0", "1.10.0",
-          "1.11.0", "2.0.0");
+          "1.11.0", "2.0.0", "3.0.0");
 
   /** Returns the clusters of all releases, the oldest first. */
   public static List<FrozenCluster> all() {
