@@ -18,14 +18,8 @@ import java.util.Optional;
  * The map inside an attestation document, as AWS's Nitro Secure Module writes it. Fields that may
  * be missing may be null as well.
  */
-final class NitroPayload {
+record NitroPayload(Map<?, ?> fields) {
   private static final long SIGNER = 8;
-
-  private final Map<?, ?> fields;
-
-  private NitroPayload(Map<?, ?> fields) {
-    this.fields = fields;
-  }
 
   static NitroPayload parse(byte[] cbor) throws AttestationException {
     if (CborReader.read(cbor, 0) instanceof Map<?, ?> fields) {

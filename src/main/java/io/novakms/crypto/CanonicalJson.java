@@ -2,10 +2,17 @@ package io.novakms.crypto;
 
 import io.novakms.model.KmsException;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * The one text of a JSON value that both ends of a signature agree on (protocol, section 7): object
@@ -17,6 +24,9 @@ import tools.jackson.databind.JsonNode;
  * the protocol signs holds one.
  */
 public final class CanonicalJson {
+  private static final ObjectWriter WRITER =
+      JsonMappers.DEFAULT.writer().without(JsonWriteFeature.WRITE_HEX_UPPER_CASE);
+
   private CanonicalJson() {}
 
   /**
@@ -27,55 +37,54 @@ public final class CanonicalJson {
    */
   public static byte[] encode(JsonNode json) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    CanonicalWriter writer = new CanonicalWriter(bytes::write);
-    write(json, writer);
-    writer.flush();
+    write(json, bytes);
     return bytes.toByteArray();
   }
 
-  static void write(JsonNode json, CanonicalWriter to) {
+  /** As {@link #encode}, so that a large body can be hashed without a second copy of it. */
+  static void write(JsonNode json, OutputStream out) {
+    // Unlike Jackson's own UTF-8, this encoder reports an unpaired surrogate.
+    Writer utf8 = new OutputStreamWriter(out, StandardCharsets.UTF_8.newEncoder());
+    try (JsonGenerator to = WRITER.createGenerator(utf8)) {
+      write(json, to);
+    } catch (JacksonIOException e) {
+      throw refused("a string contains an unpaired surrogate");
+    }
+  }
+
+  private static void write(JsonNode json, JsonGenerator to) {
     switch (json.getNodeType()) {
-      case OBJECT -> writeObject(json, to);
-      case ARRAY -> writeArray(json, to);
-      case STRING -> to.quoted(json.stringValue(null));
-      case BOOLEAN, NULL -> to.ascii(json.asString("null"));
+      case OBJECT -> {
+        List<String> names = new ArrayList<>(json.propertyNames());
+        names.sort(CanonicalJson::compareByCodePoint);
+        to.writeStartObject();
+        names.forEach(name -> write(json.get(name), to.writeName(name)));
+        to.writeEndObject();
+      }
+      case ARRAY -> {
+        to.writeStartArray();
+        json.forEach(item -> write(item, to));
+        to.writeEndArray();
+      }
+      case STRING -> to.writeString(json.stringValue(null));
+      case BOOLEAN, NULL -> to.writeRawValue(json.asString("null"));
       case NUMBER -> writeNumber(json, to);
       default -> throw refused("a value is not of a JSON type");
     }
   }
 
-  private static void writeObject(JsonNode object, CanonicalWriter to) {
-    List<String> names = new ArrayList<>(object.propertyNames());
-    names.sort(CanonicalJson::compareByCodePoint);
-    String separator = "{";
-    for (String name : names) {
-      to.ascii(separator);
-      to.quoted(name);
-      to.ascii(":");
-      write(object.get(name), to);
-      separator = ",";
-    }
-    to.ascii(names.isEmpty() ? "{}" : "}");
-  }
-
-  private static void writeArray(JsonNode array, CanonicalWriter to) {
-    String separator = "[";
-    for (Iterator<JsonNode> i = array.iterator(); i.hasNext(); separator = ",") {
-      to.ascii(separator);
-      write(i.next(), to);
-    }
-    to.ascii(array.isEmpty() ? "[]" : "]");
-  }
-
-  private static void writeNumber(JsonNode number, CanonicalWriter to) {
+  private static void writeNumber(JsonNode number, JsonGenerator to) {
     if (!number.isIntegralNumber()) {
       throw refused("numbers in a signed body must be whole");
     }
-    to.ascii(number.asString(""));
+    to.writeNumber(number.asString(""));
   }
 
-  /** Code points above U+FFFF sort last, though their UTF-16 units are below U+E000. */
-  static int compareByCodePoint(String a, String b) {
+  /**
+   * Compares texts in the order of their UTF-8 bytes. Code points above U+FFFF sort last, though
+   * their UTF-16 units are below U+E000.
+   */
+  public static int compareByCodePoint(String a, String b) {
     int shorter = Math.min(a.length(), b.length());
     for (int i = 0; i < shorter; i++) {
       char x = a.charAt(i);
@@ -88,7 +97,7 @@ public final class CanonicalJson {
     return a.length() - b.length();
   }
 
-  static KmsException refused(String why) {
+  private static KmsException refused(String why) {
     return new KmsException(KmsException.Kind.BAD_REQUEST, why);
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.crypto;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import javax.crypto.SecretKey;
 import org.bouncycastle.crypto.SecretWithEncapsulation;
@@ -28,7 +27,7 @@ public final class ChannelCipher {
   private final Hkdf hkdf;
   private final HmacSha256 hmac;
   private final Aes256Gcm aes;
-  private final SecureRandom random;
+  private final CryptoProviders providers;
 
   /** The node's result of an opening: the key, and the ciphertext that gives it to the caller. */
   @SuppressWarnings("ArrayRecordComponent")
@@ -42,12 +41,12 @@ public final class ChannelCipher {
     this.hkdf = new Hkdf(providers);
     this.hmac = new HmacSha256(providers);
     this.aes = new Aes256Gcm(providers);
-    this.random = providers.random();
+    this.providers = providers;
   }
 
   /** Returns a random key, such as the one that seals a process's tickets. */
   public ChannelKey randomKey() {
-    return new ChannelKey(randomBytes(ChannelKey.BYTES));
+    return new ChannelKey(providers.randomBytes(ChannelKey.BYTES));
   }
 
   /**
@@ -56,7 +55,7 @@ public final class ChannelCipher {
    * @throws IllegalArgumentException if the public key or the secret is not valid
    */
   public Accepted accept(ChannelExchange exchange, byte[] kemPublicKey, byte[] secret) {
-    SecretWithEncapsulation kem = MlKem1024.encapsulate(kemPublicKey, random);
+    SecretWithEncapsulation kem = MlKem1024.encapsulate(kemPublicKey, providers.random());
     byte[] ciphertext = kem.getEncapsulation();
     return new Accepted(
         derive(exchange.salt(kemPublicKey, ciphertext), kem.getSecret(), secret), ciphertext);
@@ -87,7 +86,7 @@ public final class ChannelCipher {
    * depends on the plaintext, so repeated random numbers never give two plaintexts the same key.
    */
   public byte[] seal(ChannelKey key, String context, byte[] plaintext) {
-    byte[] salt = hmac.mac(key.forHmac(), FOR_SALT, randomBytes(SALT_BYTES), plaintext);
+    byte[] salt = hmac.mac(key.forHmac(), FOR_SALT, providers.randomBytes(SALT_BYTES), plaintext);
     byte[] sealed = new byte[plaintext.length + OVERHEAD_BYTES];
     System.arraycopy(salt, 0, sealed, 0, SALT_BYTES);
     aes.seal(messageKey(key, sealed, context), ZERO_NONCE, plaintext, sealed, SALT_BYTES);
@@ -124,11 +123,5 @@ public final class ChannelCipher {
     byte[] salt = Arrays.copyOf(sealed, SALT_BYTES);
     return Aes256Gcm.key(
         hmac.mac(key.forHmac(), FOR_KEY, salt, context.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  private byte[] randomBytes(int length) {
-    byte[] bytes = new byte[length];
-    random.nextBytes(bytes);
-    return bytes;
   }
 }

@@ -47,9 +47,7 @@ public final class ClientCiphertexts {
 
   /** Returns a salt that nobody can choose, and that also depends on {@code request}. */
   public byte[] newSalt(byte[] request) {
-    byte[] random = new byte[CiphertextHeader.SALT_BYTES];
-    providers.random().nextBytes(random);
-    return Sha256.of(random, request);
+    return Sha256.of(providers.randomBytes(CiphertextHeader.SALT_BYTES), request);
   }
 
   /**

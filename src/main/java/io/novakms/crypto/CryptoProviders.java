@@ -100,6 +100,13 @@ public final class CryptoProviders {
     return random;
   }
 
+  /** Returns {@code count} fresh bytes from {@link #random}. */
+  public byte[] randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
   /** The names of the libraries in use, for the log and the status page. */
   public String description() {
     return providerName() + ", " + secp256k1Name();
@@ -191,15 +198,12 @@ public final class CryptoProviders {
     }
   }
 
-  private static CryptoProviders withJdk() {
-    return new CryptoProviders(
-        Optional.empty(),
-        firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
-        new SecureRandom());
-  }
-
   private static final class QuickToLoad {
-    static final CryptoProviders INSTANCE = withJdk();
+    static final CryptoProviders INSTANCE =
+        new CryptoProviders(
+            Optional.empty(),
+            firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
+            new SecureRandom());
   }
 
   /** Loaded on first use, once: a library can be loaded once by one class loader. */

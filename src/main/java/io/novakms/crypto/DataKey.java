@@ -1,7 +1,6 @@
 package io.novakms.crypto;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.crypto.SecretKey;
@@ -17,9 +16,7 @@ public final class DataKey {
   DataKey(byte[] bytes, Supplier<Optional<DataKey>> previous) {
     this.previous = previous;
     this.key = Aes256Gcm.key(bytes);
-    byte[] derived = Sha256.of(NONCE_LABEL, bytes);
-    this.nonceKey = Hkdf.hmacKey(derived);
-    Arrays.fill(derived, (byte) 0);
+    this.nonceKey = Wipe.after(Sha256.of(NONCE_LABEL, bytes), Hkdf::hmacKey);
   }
 
   /** Returns the key from which synthetic nonces are computed. */

@@ -10,11 +10,6 @@ final class Ed25519Scheme implements SigningScheme {
   }
 
   @Override
-  public byte[] privateKey(byte[] material) {
-    return material.clone();
-  }
-
-  @Override
   public byte[] publicKey(byte[] seed) {
     byte[] encoded = new byte[Ed25519.PUBLIC_KEY_SIZE];
     Ed25519.generatePublicKey(seed, 0, encoded, 0);

@@ -3,12 +3,7 @@ package io.novakms.crypto;
 import org.bouncycastle.util.Arrays;
 
 /** secp256k1, with signatures as contracts and wallets take them: low s, v 27 or 28. */
-final class EthereumScheme implements SigningScheme {
-  private final Secp256k1 curve;
-
-  EthereumScheme(Secp256k1 curve) {
-    this.curve = curve;
-  }
+record EthereumScheme(Secp256k1 curve) implements SigningScheme {
 
   @Override
   public int materialBytes() {

@@ -67,12 +67,7 @@ public final class Hkdf {
 
   /** The second step, for a key of {@link Aes256Gcm}. */
   SecretKey aesKey(SecretKey prk, byte[] info) {
-    byte[] bytes = expand(prk, info, Aes256Gcm.KEY_BYTES);
-    try {
-      return Aes256Gcm.key(bytes);
-    } finally {
-      Arrays.fill(bytes, (byte) 0);
-    }
+    return Wipe.after(expand(prk, info, Aes256Gcm.KEY_BYTES), Aes256Gcm::key);
   }
 
   static SecretKey hmacKey(byte[] bytes) {

@@ -1,7 +1,6 @@
 package io.novakms.crypto;
 
 import io.novakms.model.HybridPublicKey;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import org.bouncycastle.crypto.InvalidCipherTextException;
 import org.bouncycastle.crypto.hpke.HPKE;
@@ -20,21 +19,16 @@ public final class Hpke {
 
   private static final byte[] NO_ASSOCIATED_DATA = {};
 
-  private final SecureRandom random;
+  private final CryptoProviders providers;
 
   /** Takes all randomness from {@code providers}. */
   public Hpke(CryptoProviders providers) {
-    this.random = providers.random();
+    this.providers = providers;
   }
 
   /** Returns a fresh key pair. */
   public HybridKeyPair generate() {
-    byte[] seed = randomBytes(SEED_BYTES);
-    try {
-      return importSeed(seed);
-    } finally {
-      Arrays.fill(seed, (byte) 0);
-    }
+    return Wipe.after(providers.randomBytes(SEED_BYTES), this::importSeed);
   }
 
   /**
@@ -51,7 +45,7 @@ public final class Hpke {
   /** Seals {@code plaintext}, which then opens only with the same {@code info}. */
   HybridBox seal(HybridPublicKey receiver, byte[] info, byte[] plaintext) {
     HPKE suite = suite();
-    byte[] randomness = randomBytes(ENCAPSULATION_RANDOM_BYTES);
+    byte[] randomness = providers.randomBytes(ENCAPSULATION_RANDOM_BYTES);
     try {
       HPKEContextWithEncapsulation context =
           suite.setupBaseS(suite.deserializePublicKey(receiver.bytes()), info, randomness);
@@ -85,12 +79,6 @@ public final class Hpke {
     } finally {
       Arrays.fill(seed, (byte) 0);
     }
-  }
-
-  private byte[] randomBytes(int count) {
-    byte[] bytes = new byte[count];
-    random.nextBytes(bytes);
-    return bytes;
   }
 
   /** Bouncy Castle's object has state, so each operation gets its own. */

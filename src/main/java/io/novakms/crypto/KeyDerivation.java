@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 
 /**
@@ -91,15 +90,13 @@ public final class KeyDerivation {
     ClientCiphertexts ciphertexts = ciphertexts();
     // No instance can derive this key, so none can check a guess of the plaintext against the salt.
     byte[] saltKey = derive(app, policy, DATA_KEY_PATH, SALT_KEY_CONTEXT, KEY_BYTES);
-    byte[] salt = ciphertexts.syntheticSalt(saltKey, request, plaintext, associatedData);
-    Arrays.fill(saltKey, (byte) 0);
+    byte[] salt =
+        Wipe.after(
+            saltKey, key -> ciphertexts.syntheticSalt(key, request, plaintext, associatedData));
     CiphertextHeader header = new CiphertextHeader(generation, false, salt);
-    byte[] key = derive(app, policy, header.path(), "", KEY_BYTES);
-    try {
-      return ciphertexts.encrypt(key, "", header, plaintext, associatedData);
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
+    return Wipe.after(
+        derive(app, policy, header.path(), "", KEY_BYTES),
+        key -> ciphertexts.encrypt(key, "", header, plaintext, associatedData));
   }
 
   /** Returns the format of the clients' ciphertexts. */
@@ -151,11 +148,7 @@ public final class KeyDerivation {
   private SigningKey signingKey(String salt, String info, SigningAlgorithm algorithm) {
     SigningScheme scheme = algorithm.scheme(providers);
     byte[] material = hkdf.expand(extract(salt), utf8(info), scheme.materialBytes());
-    try {
-      return new SigningKey(scheme, material);
-    } finally {
-      Arrays.fill(material, (byte) 0);
-    }
+    return Wipe.after(material, bytes -> new SigningKey(scheme, bytes));
   }
 
   /**
@@ -168,24 +161,21 @@ public final class KeyDerivation {
   }
 
   private DataKey newDataKey(AppId app) {
-    Supplier<Optional<DataKey>> previous =
-        generation == 0
-            ? Optional::empty
-            : () -> Optional.of(secret.keys(generation - 1).dataKey(app));
-    return from(app, DATA_KEY_PATH, key -> new DataKey(key, previous));
+    return from(
+        app,
+        DATA_KEY_PATH,
+        key -> new DataKey(key, () -> previous().map(keys -> keys.dataKey(app))));
   }
 
   /** Returns the key that seals the grants of {@code app}. It also opens earlier generations'. */
   public DataKey grantKey(AppId app) {
-    Supplier<Optional<DataKey>> previous =
-        () ->
-            Optional.of(generation - 1).filter(g -> g >= 0).map(g -> secret.keys(g).grantKey(app));
-    byte[] key = hkdf.expand(extract(GRANT_SALT + app), utf8("tokens"), KEY_BYTES);
-    try {
-      return new DataKey(key, previous);
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
+    byte[] bytes = hkdf.expand(extract(GRANT_SALT + app), utf8("tokens"), KEY_BYTES);
+    return Wipe.after(
+        bytes, key -> new DataKey(key, () -> previous().map(keys -> keys.grantKey(app))));
+  }
+
+  private Optional<KeyDerivation> previous() {
+    return generation == 0 ? Optional.empty() : Optional.of(secret.keys(generation - 1));
   }
 
   /** A new signer of requests between nodes; keep it, as it keeps its own key. */
@@ -242,20 +232,11 @@ public final class KeyDerivation {
 
   /** What {@code type} makes of the key for {@code path}, whose bytes it has to copy. */
   private <T> T from(AppId app, String path, Function<byte[], T> type) {
-    byte[] key = derive(app, path, "", KEY_BYTES);
-    try {
-      return type.apply(key);
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
+    return Wipe.after(derive(app, path, "", KEY_BYTES), type);
   }
 
   private SecretKey extract(String salt) {
-    byte[] ikm = secret.copy(generation);
-    try {
-      return hkdf.extract(salt.getBytes(StandardCharsets.UTF_8), ikm);
-    } finally {
-      Arrays.fill(ikm, (byte) 0);
-    }
+    return Wipe.after(
+        secret.copy(generation), ikm -> hkdf.extract(salt.getBytes(StandardCharsets.UTF_8), ikm));
   }
 }

@@ -9,12 +9,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.util.BigIntegers;
 
 /** {@link Secp256k1} by libsecp256k1, through JNI. */
 final class LibSecp256k1 implements Secp256k1 {
-  private static final BigInteger ORDER = CustomNamedCurves.getByName("secp256k1").getN();
 
   /** The system property for where the loader unpacks the library. */
   private static final String PLACE = "fr.acinq.secp256k1.tmpdir";
@@ -32,9 +30,7 @@ final class LibSecp256k1 implements Secp256k1 {
    */
   static Secp256k1 load() {
     LibSecp256k1 loaded = new LibSecp256k1(unpacked());
-    byte[] one = new byte[SCALAR_BYTES];
-    one[SCALAR_BYTES - 1] = 1;
-    loaded.publicKey(one);
+    loaded.publicKey(scalar(BigInteger.ONE));
     return loaded;
   }
 
@@ -108,8 +104,10 @@ final class LibSecp256k1 implements Secp256k1 {
     byte[] r = Arrays.copyOf(rs, SCALAR_BYTES);
     BigInteger s = new BigInteger(1, rs, SCALAR_BYTES, SCALAR_BYTES);
     byte[] product = library.privKeyTweakMul(privateKey, r);
-    byte[] sum = library.privKeyTweakAdd(product, scalar(new BigInteger(1, hash).mod(ORDER)));
-    byte[] nonce = library.privKeyTweakMul(sum, scalar(BigIntegers.modOddInverseVar(ORDER, s)));
+    byte[] sum =
+        library.privKeyTweakAdd(product, scalar(new BigInteger(1, hash).mod(WalletSignature.N)));
+    byte[] nonce =
+        library.privKeyTweakMul(sum, scalar(BigIntegers.modOddInverseVar(WalletSignature.N, s)));
     byte[] point = library.pubkeyCreate(nonce);
     for (byte[] secret : List.of(product, sum, nonce)) {
       Arrays.fill(secret, (byte) 0);

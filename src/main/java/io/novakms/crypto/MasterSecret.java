@@ -25,19 +25,17 @@ public final class MasterSecret implements Destroyable {
   public static final int MAX_BYTES = BYTES * (MAX_GENERATION + 1);
 
   private final byte[] bytes;
-  private final SecretHash hash;
   private final CryptoProviders providers;
-  private final List<SecretHash> earlierHashes;
+  private final List<SecretHash> hashes;
   private final List<KeyDerivation> keys;
   private volatile boolean destroyed;
 
   private MasterSecret(byte[] bytes, CryptoProviders providers) {
     this.bytes = bytes;
-    this.hash = SecretHash.of(Keccak.hash(bytes));
     this.providers = providers;
     int generations = bytes.length / BYTES;
-    this.earlierHashes =
-        IntStream.range(1, generations).mapToObj(count -> hashOfFirst(bytes, count)).toList();
+    this.hashes =
+        IntStream.rangeClosed(1, generations).mapToObj(count -> hashOfFirst(bytes, count)).toList();
     this.keys =
         IntStream.range(0, generations)
             .mapToObj(generation -> new KeyDerivation(this, generation, providers))
@@ -45,12 +43,7 @@ public final class MasterSecret implements Destroyable {
   }
 
   private static SecretHash hashOfFirst(byte[] bytes, int generations) {
-    byte[] prefix = Arrays.copyOf(bytes, generations * BYTES);
-    try {
-      return SecretHash.of(Keccak.hash(prefix));
-    } finally {
-      Arrays.fill(prefix, (byte) 0);
-    }
+    return SecretHash.of(Wipe.after(Arrays.copyOf(bytes, generations * BYTES), Keccak::hash));
   }
 
   /** As {@link #of(byte[], CryptoProviders)}, with the fastest libraries at hand. */
@@ -92,13 +85,11 @@ public final class MasterSecret implements Destroyable {
    * @throws IllegalArgumentException if this secret has the highest generation
    */
   public MasterSecret rotated(byte[] fresh) {
-    byte[] own = copy();
-    byte[] longer = Arrays.copyOf(own, own.length + BYTES);
+    byte[] longer = copyRange(0, bytes.length + BYTES);
     try {
-      System.arraycopy(fresh, 0, longer, own.length, BYTES);
+      System.arraycopy(fresh, 0, longer, bytes.length, BYTES);
       return of(longer, providers);
     } finally {
-      Arrays.fill(own, (byte) 0);
       Arrays.fill(fresh, (byte) 0);
       Arrays.fill(longer, (byte) 0);
     }
@@ -106,42 +97,40 @@ public final class MasterSecret implements Destroyable {
 
   /** Returns a copy of this secret without its newest generation; empty if it has only one. */
   public Optional<MasterSecret> beforeRotation() {
-    if (generation() == 0) {
-      return Optional.empty();
-    }
-    byte[] own = copy();
-    byte[] shorter = Arrays.copyOf(own, own.length - BYTES);
-    try {
-      return Optional.of(of(shorter, providers));
-    } finally {
-      Arrays.fill(own, (byte) 0);
-      Arrays.fill(shorter, (byte) 0);
-    }
+    return generation() == 0
+        ? Optional.empty()
+        : Optional.of(
+            Wipe.after(copyRange(0, bytes.length - BYTES), shorter -> of(shorter, providers)));
   }
 
   /** Returns the hash of generation 0, which all rotations of a secret have in common. */
   public SecretHash firstHash() {
-    return generation() == 0 ? hash() : earlierHashes.get(0);
+    return hashes.getFirst();
   }
 
   /** Returns the newest generation: 0 for a secret that was never rotated. */
   public int generation() {
-    return earlierHashes.size();
+    return hashes.size() - 1;
+  }
+
+  /** Returns the hash that this secret had in each generation, ending with {@link #hash}. */
+  public List<SecretHash> hashes() {
+    return hashes;
   }
 
   /** Returns the hashes that this secret had before its rotations, indexed by generation. */
   public List<SecretHash> earlierHashes() {
-    return earlierHashes;
+    return hashes.subList(0, generation());
   }
 
   /** Returns whether {@code other} is the hash of this secret, now or before a rotation. */
   public boolean continues(SecretHash other) {
-    return hash.equals(other) || earlierHashes.contains(other);
+    return hashes.contains(other);
   }
 
   /** The keccak256 of the secret, as {@code KMSRegistry} holds it: public (protocol, section 2). */
   public SecretHash hash() {
-    return hash;
+    return hashes.getLast();
   }
 
   /**
@@ -182,17 +171,18 @@ public final class MasterSecret implements Destroyable {
    * @throws KmsException of kind UNAVAILABLE where it was destroyed
    */
   byte[] copy() {
-    synchronized (bytes) {
-      requireIntact();
-      return bytes.clone();
-    }
+    return copyRange(0, bytes.length);
   }
 
   /** As {@link #copy()}, for the 32 bytes of one generation. */
   byte[] copy(int generation) {
+    return copyRange(generation * BYTES, (generation + 1) * BYTES);
+  }
+
+  private byte[] copyRange(int from, int to) {
     synchronized (bytes) {
       requireIntact();
-      return Arrays.copyOfRange(bytes, generation * BYTES, (generation + 1) * BYTES);
+      return Arrays.copyOfRange(bytes, from, to);
     }
   }
 
@@ -211,12 +201,12 @@ public final class MasterSecret implements Destroyable {
   @Override
   public boolean equals(Object other) {
     return other instanceof MasterSecret secret
-        && MessageDigest.isEqual(hash.bytes(), secret.hash.bytes());
+        && MessageDigest.isEqual(hash().bytes(), secret.hash().bytes());
   }
 
   @Override
   public int hashCode() {
-    return hash.hashCode();
+    return hash().hashCode();
   }
 
   @Override

@@ -2,14 +2,15 @@ package io.novakms.crypto;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.function.ObjIntConsumer;
 import org.bouncycastle.crypto.digests.SHAKEDigest;
+import org.bouncycastle.crypto.io.DigestOutputStream;
 
 /** Computes the digests whose signatures equal those of the messages behind them. */
 public final class MessageDigests {
-  private static final int CHUNK_BYTES = 1 << 16;
   private static final int SHAKE_STRENGTH = 256;
 
   /** Marks pure ML-DSA, and a context of no bytes (FIPS 204, algorithm 2). */
@@ -47,7 +48,7 @@ public final class MessageDigests {
   }
 
   private static byte[] hash(MessageDigest digest, InputStream message) throws IOException {
-    feed(message, (chunk, length) -> digest.update(chunk, 0, length));
+    new DigestInputStream(message, digest).transferTo(OutputStream.nullOutputStream());
     return digest.digest();
   }
 
@@ -57,7 +58,7 @@ public final class MessageDigests {
     byte[] keyHash = finish(shake);
     shake.update(keyHash, 0, keyHash.length);
     shake.update(PURE_WITHOUT_CONTEXT, 0, PURE_WITHOUT_CONTEXT.length);
-    feed(message, (chunk, length) -> shake.update(chunk, 0, length));
+    message.transferTo(new DigestOutputStream(shake));
     return finish(shake);
   }
 
@@ -68,14 +69,7 @@ public final class MessageDigests {
     return output;
   }
 
-  private static void feed(InputStream message, ObjIntConsumer<byte[]> sink) throws IOException {
-    byte[] chunk = new byte[CHUNK_BYTES];
-    for (int length = message.read(chunk); length >= 0; length = message.read(chunk)) {
-      sink.accept(chunk, length);
-    }
-  }
-
-  private static MessageDigest instance(String name) {
+  static MessageDigest instance(String name) {
     try {
       return MessageDigest.getInstance(name);
     } catch (NoSuchAlgorithmException e) {

@@ -9,26 +9,15 @@ import org.bouncycastle.crypto.signers.MLDSASigner;
  * Pure ML-DSA with an empty context, in its deterministic variant (FIPS 204, section 3.4). A
  * private key is the seed of key generation. The expanded key is wiped after each use.
  */
-final class MlDsaScheme implements SigningScheme {
+record MlDsaScheme(MLDSAParameters parameters) implements SigningScheme {
   /** The length of mu, the hash of a public key and a message (FIPS 204, algorithm 7). */
   static final int MU_BYTES = 64;
 
   private static final int SEED_BYTES = 32;
 
-  private final MLDSAParameters parameters;
-
-  MlDsaScheme(MLDSAParameters parameters) {
-    this.parameters = parameters;
-  }
-
   @Override
   public int materialBytes() {
     return SEED_BYTES;
-  }
-
-  @Override
-  public byte[] privateKey(byte[] material) {
-    return material.clone();
   }
 
   @Override

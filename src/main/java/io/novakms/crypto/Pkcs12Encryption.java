@@ -81,12 +81,17 @@ final class Pkcs12Encryption {
   /** Encrypts a key in PKCS#8, and wipes it. */
   EncryptedPrivateKeyInfo encrypt(byte[] pkcs8) {
     PBKDF2Params derivation =
-        new PBKDF2Params(randomBytes(SALT_BYTES), ITERATIONS, KEY_BITS / Byte.SIZE, HMAC_SHA256);
+        new PBKDF2Params(
+            CryptoProviders.available().randomBytes(SALT_BYTES),
+            ITERATIONS,
+            KEY_BITS / Byte.SIZE,
+            HMAC_SHA256);
     PBES2Parameters scheme =
         new PBES2Parameters(
             new KeyDerivationFunc(PKCSObjectIdentifiers.id_PBKDF2, derivation),
             new EncryptionScheme(
-                NISTObjectIdentifiers.id_aes256_CBC, new DEROctetString(randomBytes(IV_BYTES))));
+                NISTObjectIdentifiers.id_aes256_CBC,
+                new DEROctetString(CryptoProviders.available().randomBytes(IV_BYTES))));
     try {
       return new EncryptedPrivateKeyInfo(
           new AlgorithmIdentifier(PKCSObjectIdentifiers.id_PBES2, scheme),
@@ -113,7 +118,7 @@ final class Pkcs12Encryption {
 
   /** Returns the MAC of a file's content, under a new salt. */
   MacData authenticate(byte[] content) {
-    byte[] salt = randomBytes(SALT_BYTES);
+    byte[] salt = CryptoProviders.available().randomBytes(SALT_BYTES);
     return new MacData(new DigestInfo(SHA256, mac(content, salt, ITERATIONS)), salt, ITERATIONS);
   }
 
@@ -172,11 +177,5 @@ final class Pkcs12Encryption {
     if (!isAsExpected) {
       throw new IOException("the key store has other algorithms or another password");
     }
-  }
-
-  private static byte[] randomBytes(int length) {
-    byte[] bytes = new byte[length];
-    CryptoProviders.available().random().nextBytes(bytes);
-    return bytes;
   }
 }

@@ -3,9 +3,6 @@ package io.novakms.crypto;
 import io.novakms.model.HybridPublicKey;
 import io.novakms.model.TeePublicKey;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.function.Function;
 import javax.crypto.SecretKey;
 
 /**
@@ -30,7 +27,6 @@ public final class SecretSealing {
   private final Hpke hpke;
   private final Hkdf hkdf;
   private final Aes256Gcm aes;
-  private final SecureRandom random;
 
   /** Sealing by the library in {@code providers}. */
   public SecretSealing(CryptoProviders providers) {
@@ -39,7 +35,6 @@ public final class SecretSealing {
     this.hpke = new Hpke(providers);
     this.hkdf = new Hkdf(providers);
     this.aes = new Aes256Gcm(providers);
-    this.random = providers.random();
   }
 
   /**
@@ -57,12 +52,13 @@ public final class SecretSealing {
 
   /** Seals {@code secret} in the hybrid form. It opens only with the same {@code info}. */
   public HybridBox seal(HybridPublicKey receiver, byte[] info, MasterSecret secret) {
-    return wiping(InsecureSecretAccess.bytes(secret), bytes -> hpke.seal(receiver, info, bytes));
+    return Wipe.after(
+        InsecureSecretAccess.bytes(secret), bytes -> hpke.seal(receiver, info, bytes));
   }
 
   /** Seals {@code share} in the hybrid form. It opens only with the same {@code info}. */
   public HybridBox seal(HybridPublicKey receiver, byte[] info, SecretShare share) {
-    return wiping(InsecureSecretAccess.bytes(share), bytes -> hpke.seal(receiver, info, bytes));
+    return Wipe.after(InsecureSecretAccess.bytes(share), bytes -> hpke.seal(receiver, info, bytes));
   }
 
   /**
@@ -71,7 +67,9 @@ public final class SecretSealing {
    * @throws io.novakms.model.KmsException of kind UNAVAILABLE where the secret was destroyed
    */
   public SealedSecret seal(TeePublicKey requester, MasterSecret secret) {
-    return seal(requester, SECRET_SALT, SECRET_INFO, InsecureSecretAccess.bytes(secret));
+    return Wipe.after(
+        InsecureSecretAccess.bytes(secret),
+        bytes -> seal(requester, SECRET_SALT, SECRET_INFO, bytes));
   }
 
   /**
@@ -82,22 +80,17 @@ public final class SecretSealing {
    * @throws IllegalStateException where the share was destroyed
    */
   public SealedSecret seal(TeePublicKey custodian, byte[] context, SecretShare share) {
-    return seal(custodian, SHARE_SALT, context, InsecureSecretAccess.bytes(share));
+    return Wipe.after(
+        InsecureSecretAccess.bytes(share), bytes -> seal(custodian, SHARE_SALT, context, bytes));
   }
 
-  /** Wipes {@code plaintext}, whatever comes of it. */
   private SealedSecret seal(TeePublicKey receiver, byte[] salt, byte[] info, byte[] plaintext) {
-    byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
-    random.nextBytes(nonce);
+    byte[] nonce = providers.randomBytes(Aes256Gcm.NONCE_BYTES);
+    P384KeyPair ephemeral = p384.generate();
     try {
-      P384KeyPair ephemeral = p384.generate();
-      try {
-        return seal(ephemeral, nonce, receiver, salt, info, plaintext);
-      } finally {
-        ephemeral.destroy();
-      }
+      return seal(ephemeral, nonce, receiver, salt, info, plaintext);
     } finally {
-      Arrays.fill(plaintext, (byte) 0);
+      ephemeral.destroy();
     }
   }
 
@@ -119,7 +112,7 @@ public final class SecretSealing {
    * @throws DecryptionException where it was altered, or was sealed for another key
    */
   public MasterSecret open(P384KeyPair requester, SealedSecret sealed) {
-    return wiping(
+    return Wipe.after(
         open(requester, SECRET_SALT, SECRET_INFO, sealed),
         bytes -> MasterSecret.of(bytes, providers));
   }
@@ -132,7 +125,7 @@ public final class SecretSealing {
    * @throws DecryptionException where it was altered, or sealed for another key or context
    */
   public SecretShare open(P384KeyPair custodian, byte[] context, int index, SealedSecret sealed) {
-    return wiping(
+    return Wipe.after(
         open(custodian, SHARE_SALT, context, sealed), bytes -> SecretShare.of(index, bytes));
   }
 
@@ -142,7 +135,7 @@ public final class SecretSealing {
    * @throws DecryptionException if it was altered, or sealed for another key or info
    */
   public MasterSecret open(HybridKeyPair receiver, byte[] info, HybridBox box) {
-    return wiping(hpke.open(receiver, info, box), bytes -> MasterSecret.of(bytes, providers));
+    return Wipe.after(hpke.open(receiver, info, box), bytes -> MasterSecret.of(bytes, providers));
   }
 
   /**
@@ -151,15 +144,7 @@ public final class SecretSealing {
    * @throws DecryptionException if it was altered, or sealed for another key or info
    */
   public SecretShare open(HybridKeyPair receiver, byte[] info, int index, HybridBox box) {
-    return wiping(hpke.open(receiver, info, box), bytes -> SecretShare.of(index, bytes));
-  }
-
-  private static <T> T wiping(byte[] plaintext, Function<byte[], T> use) {
-    try {
-      return use.apply(plaintext);
-    } finally {
-      Arrays.fill(plaintext, (byte) 0);
-    }
+    return Wipe.after(hpke.open(receiver, info, box), bytes -> SecretShare.of(index, bytes));
   }
 
   private byte[] open(P384KeyPair own, byte[] salt, byte[] info, SealedSecret sealed) {
@@ -168,11 +153,7 @@ public final class SecretSealing {
   }
 
   private SecretKey key(P384KeyPair own, TeePublicKey other, byte[] salt, byte[] info) {
-    byte[] shared = p384.agree(own, other);
-    try {
-      return hkdf.aesKey(hkdf.extract(salt, shared), info);
-    } finally {
-      Arrays.fill(shared, (byte) 0);
-    }
+    return Wipe.after(
+        p384.agree(own, other), shared -> hkdf.aesKey(hkdf.extract(salt, shared), info));
   }
 }

@@ -61,12 +61,7 @@ public final class SecretShare implements Destroyable {
    * @return 32 bytes
    */
   public byte[] commitment() {
-    byte[] share = copy();
-    try {
-      return Sha256.of(COMMITMENT, new byte[] {(byte) index}, share);
-    } finally {
-      Arrays.fill(share, (byte) 0);
-    }
+    return Wipe.after(copy(), share -> Sha256.of(COMMITMENT, new byte[] {(byte) index}, share));
   }
 
   /** Whether {@code commitment} was made of this share; compared in constant time. */

@@ -1,11 +1,12 @@
 package io.novakms.crypto;
 
+import static org.bouncycastle.util.Arrays.concatenate;
+
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import javax.crypto.SecretKey;
 import org.bouncycastle.crypto.threshold.ShamirSecretSplitter;
 import org.bouncycastle.crypto.threshold.ShamirSplitSecret;
 import org.bouncycastle.crypto.threshold.ShamirSplitSecretShare;
@@ -42,13 +43,11 @@ public final class SecretSharing {
 
   private final CryptoProviders providers;
   private final Aes256Gcm aes;
-  private final SecureRandom random;
 
   /** A splitter; {@code providers} has its randomness, and what derives the keys of secrets. */
   public SecretSharing(CryptoProviders providers) {
     this.providers = providers;
     this.aes = new Aes256Gcm(providers);
-    this.random = providers.random();
   }
 
   /**
@@ -61,31 +60,22 @@ public final class SecretSharing {
    * @throws io.novakms.model.KmsException of kind UNAVAILABLE where the secret was destroyed
    */
   public List<SecretShare> split(MasterSecret secret, int threshold, int count) {
-    byte[] bytes = secret.copy();
-    try {
-      return sharesOf(bytes, threshold, count);
-    } finally {
-      Arrays.fill(bytes, (byte) 0);
-    }
+    return Wipe.after(secret.copy(), bytes -> sharesOf(bytes, threshold, count));
   }
 
   /**
    * Encrypts {@code secret} of any length under a new key, and {@linkplain #split splits} the key.
    */
   public Encrypted encryptAndSplit(MasterSecret secret, int threshold, int count) {
-    byte[] bytes = secret.copy();
-    byte[] key = new byte[Aes256Gcm.KEY_BYTES];
-    byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
-    try {
-      random.nextBytes(key);
-      random.nextBytes(nonce);
-      byte[] ciphertext = Arrays.copyOf(nonce, bytes.length + Encrypted.OVERHEAD);
-      aes.seal(Aes256Gcm.key(key), nonce, bytes, ciphertext, nonce.length);
-      return new Encrypted(ciphertext, sharesOf(key, threshold, count));
-    } finally {
-      Arrays.fill(bytes, (byte) 0);
-      Arrays.fill(key, (byte) 0);
-    }
+    return Wipe.after(
+        providers.randomBytes(Aes256Gcm.KEY_BYTES),
+        key -> new Encrypted(encrypt(secret, key), sharesOf(key, threshold, count)));
+  }
+
+  private byte[] encrypt(MasterSecret secret, byte[] key) {
+    byte[] nonce = providers.randomBytes(Aes256Gcm.NONCE_BYTES);
+    return concatenate(
+        nonce, Wipe.after(secret.copy(), bytes -> aes.seal(Aes256Gcm.key(key), nonce, bytes)));
   }
 
   private List<SecretShare> sharesOf(byte[] bytes, int threshold, int count) {
@@ -94,14 +84,13 @@ public final class SecretSharing {
     }
     try {
       ShamirSplitSecretShare[] parts =
-          ShamirSecretSplitter.getInstance(FIELD, bytes.length, random)
+          ShamirSecretSplitter.getInstance(FIELD, bytes.length, providers.random())
               .resplit(bytes, threshold, count)
               .getSecretShares();
       List<SecretShare> shares = new ArrayList<>(count);
       for (int i = 0; i < parts.length; i++) {
-        byte[] part = parts[i].getEncoded();
-        shares.add(SecretShare.of(i + 1, part));
-        Arrays.fill(part, (byte) 0);
+        int index = i + 1;
+        shares.add(Wipe.after(parts[i].getEncoded(), part -> SecretShare.of(index, part)));
       }
       return List.copyOf(shares);
     } catch (IOException e) {
@@ -129,21 +118,13 @@ public final class SecretSharing {
    *     secret
    */
   public MasterSecret combineAndDecrypt(Collection<SecretShare> shares, byte[] ciphertext) {
-    byte[] key = combined(shares);
-    try {
-      return secretOf(aes.open(Aes256Gcm.key(key), ciphertext, ciphertext, Aes256Gcm.NONCE_BYTES));
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
+    SecretKey key = Wipe.after(combined(shares), Aes256Gcm::key);
+    return secretOf(aes.open(key, ciphertext, ciphertext, Aes256Gcm.NONCE_BYTES));
   }
 
   /** Wipes {@code secret}. */
   private MasterSecret secretOf(byte[] secret) {
-    try {
-      return MasterSecret.of(secret, providers);
-    } finally {
-      Arrays.fill(secret, (byte) 0);
-    }
+    return Wipe.after(secret, bytes -> MasterSecret.of(bytes, providers));
   }
 
   private static byte[] combined(Collection<SecretShare> shares) {
@@ -161,11 +142,6 @@ public final class SecretSharing {
   }
 
   private static ShamirSplitSecretShare part(SecretShare share) {
-    byte[] bytes = share.copy();
-    try {
-      return new ShamirSplitSecretShare(bytes, share.index());
-    } finally {
-      Arrays.fill(bytes, (byte) 0);
-    }
+    return Wipe.after(share.copy(), bytes -> new ShamirSplitSecretShare(bytes, share.index()));
   }
 }

@@ -2,11 +2,11 @@ package io.novakms.crypto;
 
 import io.novakms.model.Hex;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** SHA-256 (FIPS 180-4) of what is public, or too long to be guessed. For use by many threads. */
 public final class Sha256 {
-  private static final InstancePool<MessageDigest> DIGESTS = new InstancePool<>(Sha256::create);
+  private static final InstancePool<MessageDigest> DIGESTS =
+      new InstancePool<>(() -> MessageDigests.instance("SHA-256"));
 
   private Sha256() {}
 
@@ -24,13 +24,5 @@ public final class Sha256 {
   /** As {@link #of}, as 64 hex digits. */
   public static String hexOf(byte[]... parts) {
     return Hex.encode(of(parts));
-  }
-
-  private static MessageDigest create() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 }

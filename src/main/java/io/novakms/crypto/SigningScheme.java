@@ -12,7 +12,9 @@ interface SigningScheme {
   int materialBytes();
 
   /** The private key that {@code material} makes: a new array. */
-  byte[] privateKey(byte[] material);
+  default byte[] privateKey(byte[] material) {
+    return material.clone();
+  }
 
   /** The public key of {@code privateKey}, as {@link SigningKey#publicKey} gives it. */
   byte[] publicKey(byte[] privateKey);

@@ -1,6 +1,5 @@
 package io.novakms.crypto;
 
-import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
@@ -13,19 +12,18 @@ public final class StoredValues {
 
   private final Aes256Gcm aes;
   private final HmacSha256 hmac;
-  private final SecureRandom random;
+  private final CryptoProviders providers;
 
   /** Stored values by the library in {@code providers}. */
   public StoredValues(CryptoProviders providers) {
     this.aes = new Aes256Gcm(providers);
     this.hmac = new HmacSha256(providers);
-    this.random = providers.random();
+    this.providers = providers;
   }
 
   /** The stored value of {@code plaintext} under {@code key}, with a random nonce. */
   public byte[] seal(DataKey key, byte[] plaintext) {
-    byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
-    random.nextBytes(nonce);
+    byte[] nonce = providers.randomBytes(Aes256Gcm.NONCE_BYTES);
     byte[] stored = Arrays.copyOf(nonce, plaintext.length + OVERHEAD_BYTES);
     aes.seal(key.secret(), nonce, plaintext, stored, Aes256Gcm.NONCE_BYTES);
     return stored;

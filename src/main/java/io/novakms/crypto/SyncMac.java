@@ -4,6 +4,7 @@ import io.novakms.model.Hex;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import javax.crypto.SecretKey;
+import org.bouncycastle.jcajce.io.MacOutputStream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -78,9 +79,7 @@ public final class SyncMac {
     return hmac.with(
         key,
         mac -> {
-          CanonicalWriter writer = new CanonicalWriter(mac::update);
-          CanonicalJson.write(envelope, writer);
-          writer.flush();
+          CanonicalJson.write(envelope, new MacOutputStream(mac));
           return mac.doFinal();
         });
   }

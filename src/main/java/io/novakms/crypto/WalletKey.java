@@ -1,7 +1,6 @@
 package io.novakms.crypto;
 
 import io.novakms.model.Wallet;
-import java.security.SecureRandom;
 import java.util.Arrays;
 
 /** The private key of a wallet, on secp256k1. Never printed. Safe for use by many threads. */
@@ -35,17 +34,11 @@ public final class WalletKey {
 
   /** A fresh key. */
   public static WalletKey generate(CryptoProviders providers) {
-    byte[] bytes = new byte[BYTES];
-    SecureRandom random = providers.random();
     while (true) {
-      random.nextBytes(bytes);
       try {
-        return of(bytes, providers);
+        return Wipe.after(providers.randomBytes(BYTES), bytes -> of(bytes, providers));
       } catch (IllegalArgumentException e) {
         // Not below the curve's order: once in 2^128, so draw again.
-        continue;
-      } finally {
-        Arrays.fill(bytes, (byte) 0);
       }
     }
   }

@@ -13,9 +13,7 @@ import io.novakms.model.Wallet;
 import io.novakms.tee.Tee;
 import java.lang.System.Logger.Level;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +68,8 @@ public final class OriginRecords {
    */
   public void generatedHere(MasterSecret secret) {
     if (author.isEnclave()) {
-      int generation = secret.generation();
-      unsigned.add(
-          new Generated(
-              secret.hash(),
-              generation,
-              secret.earlierHashes().stream().skip(Math.max(0, generation - 1)).findFirst()));
+      Optional<SecretHash> previous = secret.earlierHashes().reversed().stream().findFirst();
+      unsigned.add(new Generated(secret.hash(), secret.generation(), previous));
       signPending();
     }
   }
@@ -119,8 +113,8 @@ public final class OriginRecords {
 
   /** Keeps the valid ones of {@code records} that are about a generation of {@code secret}. */
   public void learn(MasterSecret secret, List<OriginRecord> records) {
-    Set<SecretHash> hashes = Set.copyOf(hashesOf(secret));
-    records.stream().filter(origin -> hashes.contains(origin.hash())).forEach(this::learn);
+
+    records.stream().filter(origin -> secret.continues(origin.hash())).forEach(this::learn);
   }
 
   /**
@@ -153,7 +147,7 @@ public final class OriginRecords {
   /** Makes room, if there is none, by dropping the records that are not about {@code secret}. */
   public void makeRoomFor(MasterSecret secret) {
     if (known.size() >= MAX_RECORDS) {
-      known.keySet().retainAll(hashesOf(secret));
+      known.keySet().retainAll(secret.hashes());
     }
   }
 
@@ -164,9 +158,7 @@ public final class OriginRecords {
 
   /** Returns the known records of the generations of {@code secret}, the newest first. */
   public List<OriginRecord> of(MasterSecret secret) {
-    return known.isEmpty()
-        ? List.of()
-        : hashesOf(secret).stream().flatMap(hash -> find(hash).stream()).toList();
+    return secret.hashes().reversed().stream().flatMap(hash -> find(hash).stream()).toList();
   }
 
   /** Returns the records that lead back from {@code newest} without a gap, the newest first. */
@@ -178,12 +170,5 @@ public final class OriginRecords {
         .limit(MasterSecret.MAX_GENERATION + 1)
         .flatMap(Optional::stream)
         .toList();
-  }
-
-  private static List<SecretHash> hashesOf(MasterSecret secret) {
-    List<SecretHash> hashes = new ArrayList<>(secret.earlierHashes());
-    hashes.add(secret.hash());
-    Collections.reverse(hashes);
-    return hashes;
   }
 }

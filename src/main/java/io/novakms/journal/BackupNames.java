@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Names backups, and chooses those that may be deleted, on a node's disk and among downloads. A
@@ -49,9 +48,7 @@ public final class BackupNames {
 
   /** Returns the digits by which names refer to each generation of {@code secret}. */
   public static List<String> generations(MasterSecret secret) {
-    return Stream.concat(secret.earlierHashes().stream(), Stream.of(secret.hash()))
-        .map(BackupNames::digits)
-        .toList();
+    return secret.hashes().stream().map(BackupNames::digits).toList();
   }
 
   /**

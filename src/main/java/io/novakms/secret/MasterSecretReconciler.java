@@ -115,7 +115,7 @@ public final class MasterSecretReconciler {
         rotation
             .find(wanted)
             .filter(candidate -> holder.find(wanted).isEmpty())
-            .map(candidate -> candidate.earlierHashes().get(candidate.generation() - 1))
+            .map(candidate -> candidate.earlierHashes().getLast())
             .orElse(wanted);
     return rotation.offerInsteadOf(own, chain);
   }

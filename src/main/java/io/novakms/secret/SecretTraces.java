@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The master secrets that the names of the files in a data directory show.
@@ -60,8 +59,7 @@ public record SecretTraces(List<String> prefixes) {
 
   /** Returns whether any generation of {@code secret} is among them. */
   boolean includeAnyGenerationOf(MasterSecret secret) {
-    return Stream.concat(Stream.of(secret.hash()), secret.earlierHashes().stream())
-        .anyMatch(this::include);
+    return secret.hashes().stream().anyMatch(this::include);
   }
 
   boolean isEmpty() {

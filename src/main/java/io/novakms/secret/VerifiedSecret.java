@@ -30,9 +30,7 @@ public final class VerifiedSecret {
    * itself. No gate opens with it.
    */
   public static VerifiedSecret throwawayForWarmUp(CryptoProviders crypto) {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    crypto.random().nextBytes(bytes);
-    MasterSecret secret = MasterSecret.of(bytes, crypto);
+    MasterSecret secret = MasterSecret.of(crypto.randomBytes(MasterSecret.BYTES), crypto);
     return new VerifiedSecret(secret, secret.hash());
   }
 

@@ -2,7 +2,6 @@ package io.novakms.store;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +13,6 @@ import java.util.Optional;
 final class KeyIndex {
   private static final int MAX_BLOCK = 256;
   private static final int MIN_BLOCK = 64;
-  static final Comparator<String> UTF_8_ORDER = KeyIndex::compare;
 
   /** Never empty. Only a sole block may be shorter than {@link #MIN_BLOCK}. */
   private final ArrayList<String[]> blocks = new ArrayList<>(1);
@@ -27,7 +25,7 @@ final class KeyIndex {
   void add(String key) {
     int number = blockOf(key);
     String[] block = blocks.get(number);
-    int at = -Arrays.binarySearch(block, key, UTF_8_ORDER) - 1;
+    int at = -Arrays.binarySearch(block, key, KeyText.ORDER) - 1;
     if (at >= 0) {
       String[] longer = Arrays.copyOf(block, block.length + 1);
       System.arraycopy(block, at, longer, at + 1, block.length - at);
@@ -40,7 +38,7 @@ final class KeyIndex {
   void remove(String key) {
     int number = blockOf(key);
     String[] block = blocks.get(number);
-    int at = Arrays.binarySearch(block, key, UTF_8_ORDER);
+    int at = Arrays.binarySearch(block, key, KeyText.ORDER);
     if (at >= 0) {
       String[] shorter = Arrays.copyOf(block, block.length - 1);
       System.arraycopy(block, at + 1, shorter, at, shorter.length - at);
@@ -63,10 +61,10 @@ final class KeyIndex {
    * after}. Takes O(log n + limit).
    */
   List<String> page(String prefix, Optional<String> after, int limit) {
-    Optional<String> exclusive = after.filter(key -> compare(key, prefix) >= 0);
+    Optional<String> exclusive = after.filter(key -> KeyText.ORDER.compare(key, prefix) >= 0);
     String start = exclusive.orElse(prefix);
     int number = blockOf(start);
-    int found = Arrays.binarySearch(blocks.get(number), start, UTF_8_ORDER);
+    int found = Arrays.binarySearch(blocks.get(number), start, KeyText.ORDER);
     int at = found < 0 ? -found - 1 : found + (exclusive.isPresent() ? 1 : 0);
     List<String> page = new ArrayList<>();
     for (String[] block : blocks.subList(number, blocks.size())) {
@@ -87,7 +85,7 @@ final class KeyIndex {
     int high = blocks.size() - 1;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
-      if (compare(blocks.get(middle)[0], key) <= 0) {
+      if (KeyText.ORDER.compare(blocks.get(middle)[0], key) <= 0) {
         low = middle;
       } else {
         high = middle - 1;
@@ -112,19 +110,5 @@ final class KeyIndex {
       blocks.set(number, Arrays.copyOf(block, half));
       blocks.add(number + 1, Arrays.copyOfRange(block, half, block.length));
     }
-  }
-
-  /**
-   * Compares well-formed texts by code point, which is the order of their UTF-8 bytes. {@link
-   * String#compareTo} differs: it sorts surrogate pairs before U+E000.
-   */
-  private static int compare(String a, String b) {
-    int common = Math.min(a.length(), b.length());
-    for (int i = 0; i < common; i++) {
-      if (a.charAt(i) != b.charAt(i)) {
-        return Integer.compare(a.codePointAt(i), b.codePointAt(i));
-      }
-    }
-    return Integer.compare(a.length(), b.length());
   }
 }

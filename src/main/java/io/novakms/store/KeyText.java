@@ -1,11 +1,12 @@
 package io.novakms.store;
 
+import io.novakms.crypto.CanonicalJson;
 import java.util.Comparator;
 
 /** The rules for keys, and their length. */
 public final class KeyText {
   /** The order of lists, which is that of the keys' UTF-8 bytes. */
-  public static final Comparator<String> ORDER = KeyIndex.UTF_8_ORDER;
+  public static final Comparator<String> ORDER = CanonicalJson::compareByCodePoint;
 
   private KeyText() {}
 

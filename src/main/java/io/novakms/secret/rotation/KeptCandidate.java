@@ -48,7 +48,7 @@ record KeptCandidate(MasterSecret secret, Candidate facts) {
 
   /** Returns the hash of the secret that this candidate extends by one generation. */
   SecretHash base() {
-    return secret.earlierHashes().get(secret.generation() - 1);
+    return secret.earlierHashes().getLast();
   }
 
   KeptCandidate in(CandidateState state, Instant now) {
