@@ -7,24 +7,51 @@ import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.KeyRecordName;
 import io.novakms.store.LedgerKeys;
-import java.util.Optional;
+import java.io.IOException;
 import java.util.function.Predicate;
 
 /**
- * Chooses the records of a backup. The backup of a cluster that has lost its data must be empty, so
- * that it displaces none with values. Records that nodes write by themselves are therefore included
- * only together with a value, a deletion, a ledger or a lock.
+ * Chooses the records of a backup, and copies them page by page. The backup of a cluster that has
+ * lost its data must be empty, so that it displaces none with values. Records that nodes write by
+ * themselves are therefore included only together with a value, a deletion, a ledger or a lock.
  */
 final class BackupContent {
-  private static final BatchLimit PAGE = new BatchLimit(1_000, 1 << 22, DataRecord::chargedBytes);
+  static final BatchLimit PAGE = new BatchLimit(1_000, 1 << 22, DataRecord::chargedBytes);
 
-  private BackupContent() {}
+  private final ChangeFeed feed;
+  private final Predicate<Change> isIncluded;
+  private long position = ChangeFeed.START;
+  private long records;
 
-  /** Returns the filter for a backup of {@code feed} that begins now. */
-  static Predicate<Change> of(ChangeFeed feed) {
-    return hasStored(feed)
-        ? change -> name(change).filter(KeyRecordName::isAboutMembers).isEmpty()
-        : BackupContent::isStored;
+  /** Begins a backup of {@code feed}. */
+  BackupContent(ChangeFeed feed) {
+    this.feed = feed;
+    this.isIncluded = hasStored(feed) ? change -> !isAboutMembers(change) : BackupContent::isStored;
+  }
+
+  /**
+   * Adds the next records to {@code file}, and returns whether there are more. The feed has each
+   * record once, so reading all of it is a snapshot. It is read to its current end, because a
+   * record that changes moves there.
+   *
+   * @param requireValid throws if the page that was just read must not be used
+   */
+  boolean addPage(BackupFile file, BatchLimit page, Runnable requireValid) throws IOException {
+    ChangeBatch batch = feed.after(position, page);
+    requireValid.run();
+    for (Change change : batch.changes()) {
+      if (isIncluded.test(change)) {
+        file.add(change);
+        records++;
+      }
+    }
+    position = batch.position();
+    return batch.more();
+  }
+
+  /** Returns the number of records so far. */
+  long records() {
+    return records;
   }
 
   private static boolean hasStored(ChangeFeed feed) {
@@ -44,9 +71,10 @@ final class BackupContent {
     return !KeyRecordName.isAutomatic(change.app(), change.record().key());
   }
 
-  private static Optional<KeyRecordName> name(Change change) {
+  private static boolean isAboutMembers(Change change) {
     return LedgerKeys.isNamespace(change.app())
-        ? KeyRecordName.parse(change.record().key())
-        : Optional.empty();
+        && KeyRecordName.parse(change.record().key())
+            .filter(KeyRecordName::isAboutMembers)
+            .isPresent();
   }
 }

@@ -1,14 +1,10 @@
 package io.novakms.journal;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.store.BatchLimit;
-import io.novakms.store.Change;
-import io.novakms.store.ChangeBatch;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import java.io.IOException;
-import java.util.function.Predicate;
 
 /**
  * A backup that is produced while it is downloaded.
@@ -21,32 +17,30 @@ final class BackupDownload {
 
   private final FileWindow window;
   private final BackupFile file;
-  private final ChangeFeed feed;
   private final BackupSource source;
-  private final Predicate<Change> content;
-  private long position = ChangeFeed.START;
-  private long records;
+  private final BackupContent content;
   private boolean isSealed;
 
   /** Copies {@code feed} into {@code file}, which writes to {@code window}. */
   BackupDownload(FileWindow window, BackupFile file, ChangeFeed feed, BackupSource source) {
     this.window = window;
     this.file = file;
-    this.feed = feed;
     this.source = source;
-    this.content = BackupContent.of(feed);
+    this.content = new BackupContent(feed);
   }
 
   /** Returns up to {@code maxBytes} from {@code offset} on, and forgets everything before it. */
   byte[] read(long offset, int maxBytes) throws IOException {
     if (offset < window.start() || offset > window.size()) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "'offset' must be from " + window.start() + " to " + window.size() + ", not " + offset);
     }
     window.forgetBefore(offset);
     while (!isSealed && window.size() - offset < maxBytes) {
-      addPage();
+      if (!content.addPage(file, PAGE, source.records()::requireOpen)) {
+        file.seal();
+        isSealed = true;
+      }
     }
     return window.first(maxBytes);
   }
@@ -62,22 +56,6 @@ final class BackupDownload {
 
   /** Returns the number of records so far. */
   long records() {
-    return records;
-  }
-
-  private void addPage() throws IOException {
-    ChangeBatch batch = feed.after(position, PAGE);
-    source.records().requireOpen();
-    for (Change change : batch.changes()) {
-      if (content.test(change)) {
-        file.add(change);
-        records++;
-      }
-    }
-    position = batch.position();
-    if (!batch.more()) {
-      file.seal();
-      isSealed = true;
-    }
+    return content.records();
   }
 }

@@ -6,7 +6,6 @@ import io.novakms.disk.DiskFile;
 import io.novakms.journal.SegmentHeader.Purpose;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.model.SecretHash;
 import io.novakms.store.Change;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,32 +54,24 @@ final class BackupFile implements Closeable {
    */
   static BackupFile open(String name, DiskFile file, MasterSecret secret, boolean allowsOlder)
       throws IOException {
-    byte[] encoded = new byte[SegmentHeader.BYTES];
-    int length = file.read(0, encoded, 0, encoded.length);
-    if (SegmentHeader.isOfLaterFormat(encoded)) {
-      throw new LaterFormatException(name, 0);
-    }
-    SegmentHeader header =
-        length < encoded.length ? null : SegmentHeader.decode(encoded).orElse(null);
-    if (header == null || header.purpose() != Purpose.BACKUP) {
+    SegmentHeader header = SegmentHeader.decode(SegmentHeader.readEncoded(file, name)).orElse(null);
+    if (header == null || header.purpose() != Purpose.BACKUP || file.size() < SegmentHeader.BYTES) {
       throw new DamagedException(name, 0, "it is not a backup, or its header is damaged");
     }
-    SecretHash sealedUnder = header.identity().secret();
-    if (!secret.continues(sealedUnder)) {
+    int generation = secret.hashes().indexOf(header.identity().secret());
+    if (generation < 0) {
       throw new DamagedException(name, 0, "it is a backup of another master secret");
     }
-    int older = secret.earlierHashes().indexOf(sealedUnder);
-    if (older >= 0 && !allowsOlder) {
+    if (generation < secret.generation() && !allowsOlder) {
       throw new KmsException(
           Kind.BAD_REQUEST,
           "older_generation",
-          ("nothing was merged: " + name + " is sealed under generation " + older)
+          ("nothing was merged: " + name + " is sealed under generation " + generation)
               + (" of the master secret, and the cluster has generation " + secret.generation())
               + ". Anyone with the older generation could have forged it. If you know that it is"
-              + " genuine, restore it with --older-generation",
-          null);
+              + " genuine, restore it with --older-generation");
     }
-    int generation = older >= 0 ? older : secret.generation();
+
     return new BackupFile(name, file, header, secret.keys(generation).journalKey());
   }
 

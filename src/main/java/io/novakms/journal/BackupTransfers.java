@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.DiskWork;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -56,10 +57,6 @@ public final class BackupTransfers {
       Optional<String> missing) {}
 
   private record Transfer<S>(String id, SecretHash secret, String file, S state) {}
-
-  private interface Step<T> {
-    T run() throws IOException;
-  }
 
   /** Transfers the records of {@code store}, whose values have up to {@code maxValueBytes}. */
   public BackupTransfers(
@@ -125,7 +122,7 @@ public final class BackupTransfers {
         () -> {
           BackupDownload download = downloads.find(secret, transfer).state();
           if (!download.endsAt(bytes)) {
-            throw new KmsException(Kind.BAD_REQUEST, "the backup does not end at " + bytes);
+            throw KmsException.badRequest("the backup does not end at " + bytes);
           }
           backups.saved(download.source());
           return download;
@@ -175,8 +172,7 @@ public final class BackupTransfers {
     store.under(secret.hash());
     BackupUpload upload = uploads.find(secret, transfer).state();
     if (!upload.use().equals(use)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "all chunks of an upload must have the same options");
+      throw KmsException.badRequest("all chunks of an upload must have the same options");
     }
     BackupReport report = uploads.exclusively(() -> upload.append(secret, offset, bytes, isLast));
     if (use.merges()) {
@@ -207,7 +203,7 @@ public final class BackupTransfers {
       return found;
     }
 
-    <T> T exclusively(Step<T> step) {
+    <T> T exclusively(DiskWork<T> step) {
       if (!isBusy.compareAndSet(false, true)) {
         throw new KmsException(Kind.UNAVAILABLE, "another chunk is being transferred. Try again");
       }

@@ -2,7 +2,6 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import java.io.IOException;
 
 /** A backup that is read while it is uploaded. Each record is authenticated before it is used. */
@@ -40,8 +39,7 @@ final class BackupUpload {
     if (offset == window.size()) {
       window.write(offset, bytes, 0, bytes.length);
     } else if (offset + bytes.length != window.size()) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'offset' must be " + window.size() + ", not " + offset);
+      throw KmsException.badRequest("'offset' must be " + window.size() + ", not " + offset);
     }
     if (file == null && (isLast || window.size() >= SegmentHeader.BYTES)) {
       file = reading.open(NAME, window, secret);

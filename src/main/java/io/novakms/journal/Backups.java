@@ -13,10 +13,6 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
-import io.novakms.store.BatchLimit;
-import io.novakms.store.Change;
-import io.novakms.store.ChangeBatch;
-import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -30,7 +26,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -48,8 +43,6 @@ public final class Backups {
   private static final Pattern NAME = Pattern.compile("backup-[0-9A-Za-z-]{1,80}\\.backup");
   private static final Pattern UNFINISHED_NAME =
       Pattern.compile(NAME + Pattern.quote(Draft.SUFFIX));
-  private static final int PAGE_RECORDS = 1_000;
-  private static final long PAGE_BYTES = 1 << 22;
 
   private final Optional<Disk> disk;
   private final DiskThreads threads;
@@ -163,8 +156,7 @@ public final class Backups {
       throws InterruptedException {
     String name = TypedText.unquoted(String.valueOf(typed));
     if (!NAME.matcher(name).matches()) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
+      throw KmsException.badRequest(
           "a backup must have its original name: backup-*.backup, without a directory");
     }
     Disk directory = directory();
@@ -246,32 +238,16 @@ public final class Backups {
     }
   }
 
-  /**
-   * The feed has each record once, so reading all of it is a snapshot. To its current end, not to
-   * the first one: a record that changes moves to the end.
-   */
   private long copy(BackupSource source, BackupFile file, Runnable requireAwaited)
       throws IOException {
-    BatchLimit page = new BatchLimit(PAGE_RECORDS, PAGE_BYTES, record -> record.chargedBytes());
-    Predicate<Change> content = BackupContent.of(store.feed());
-    long records = 0;
-    long at = ChangeFeed.START;
-    ChangeBatch batch;
+    BackupContent content = new BackupContent(store.feed());
+    // A record that is written after a rotation must not be sealed under the older key.
+    Runnable requireSameSecret = () -> store.under(source.secret().hash());
     do {
       requireAwaited.run();
-      batch = store.feed().after(at, page);
-      // A record that is written after a rotation must not be sealed under the older key.
-      store.under(source.secret().hash());
-      for (Change change : batch.changes()) {
-        if (content.test(change)) {
-          file.add(change);
-          records++;
-        }
-      }
-      at = batch.position();
-    } while (batch.more());
+    } while (content.addPage(file, BackupContent.PAGE, requireSameSecret));
     source.records().requireOpen();
-    return records;
+    return content.records();
   }
 
   private BackupReport read(

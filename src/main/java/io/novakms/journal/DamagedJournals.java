@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.store.Change;
 import io.novakms.store.Forgotten;
@@ -34,10 +35,10 @@ final class DamagedJournals {
   private final List<JournalRemains> needed = new ArrayList<>();
 
   /** Surveys the journals of this wallet and of former ones. */
-  DamagedJournals(JournalSetup setup, SegmentFiles own, Succession succession) throws IOException {
-    this.setup = setup;
-    this.own = own;
-    this.succession = succession;
+  DamagedJournals(JournalParts parts, MasterSecret secret) throws IOException {
+    this.setup = parts.setup();
+    this.own = parts.files(secret);
+    this.succession = parts.succession();
     FormerFiles.requireRoom(setup.disk());
     long caughtUp = 0;
     for (List<String> names : own.namesByWallet()) {

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.util.Arrays;
 
 /** A record of an app, to and from the plaintext of a frame (docs/design/journal.md). */
 final class EntryCodec {
@@ -62,7 +63,7 @@ final class EntryCodec {
             VectorClock.EMPTY,
             record.updatedAtMs(),
             0);
-    return covered(encodePlain(owner, FORGOTTEN_COVER), encodePlain(app, name));
+    return Arrays.concatenate(encodePlain(owner, FORGOTTEN_COVER), encodePlain(app, name));
   }
 
   static byte[] encode(AppId app, DataRecord record) {
@@ -72,7 +73,7 @@ final class EntryCodec {
     if (owner.isEmpty()) {
       return entry;
     }
-    return covered(encodePlain(owner.get(), LEDGER_COVER), entry);
+    return Arrays.concatenate(encodePlain(owner.get(), LEDGER_COVER), entry);
   }
 
   static byte[] encode(ClaimEntry entry) {
@@ -88,10 +89,6 @@ final class EntryCodec {
         .put(entry.content())
         .put(rest)
         .array();
-  }
-
-  private static byte[] covered(byte[] cover, byte[] entry) {
-    return ByteBuffer.allocate(cover.length + entry.length).put(cover).put(entry).array();
   }
 
   private static byte[] encodePlain(AppId app, DataRecord record) {

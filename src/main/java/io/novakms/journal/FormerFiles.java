@@ -4,7 +4,6 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.Disk;
 import io.novakms.journal.JournalException.Problem;
-import io.novakms.model.Wallet;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -55,10 +54,9 @@ final class FormerFiles {
    *
    * @throws JournalException as {@link Journal#open}; some files may have their new names then
    */
-  static void setAside(JournalSetup setup, Wallet self, MasterSecret secret, Succession others) {
-    SegmentFiles own = new SegmentFiles(setup, self, secret);
-    List<String> files = new ArrayList<>(InheritedJournals.setAside(setup, own, others));
-    files.addAll(new OlderJournals(setup, self, secret, others).setAside());
+  static void setAside(JournalParts parts, MasterSecret secret) {
+    List<String> files = new ArrayList<>(InheritedJournals.setAside(parts, parts.files(secret)));
+    files.addAll(new OlderJournals(parts, secret).setAside());
     LOG.log(Level.WARNING, "set aside the journal in KMS_DATA_DIR: {0}", files);
   }
 

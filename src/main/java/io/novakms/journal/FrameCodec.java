@@ -12,8 +12,11 @@ import java.util.zip.CRC32C;
  * does the nonce, together with the kind and the beginning of the batch, so that the cipher
  * confirms all of that. No nonce serves for two different texts: a place is written once, or again
  * with the same.
+ *
+ * @param file its name, for messages
+ * @param number of the segment
  */
-final class FrameCodec {
+record FrameCodec(String file, long number, FileCipher cipher) {
   /** "NJ" in ASCII. */
   private static final short MAGIC = 0x4e4a;
 
@@ -22,22 +25,6 @@ final class FrameCodec {
   private static final int LENGTH_AT = 8;
   private static final int DISTANCE_AT = 12;
   private static final int KIND_SHIFT = 56;
-
-  private final String file;
-  private final long number;
-  private final FileCipher cipher;
-
-  /**
-   * The frames of a file.
-   *
-   * @param file its name, for messages
-   * @param number of the segment
-   */
-  FrameCodec(String file, long number, FileCipher cipher) {
-    this.file = file;
-    this.number = number;
-    this.cipher = cipher;
-  }
 
   /** Writes a frame into {@code target} at {@code at}, where it is zero. */
   void write(

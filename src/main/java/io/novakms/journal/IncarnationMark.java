@@ -126,9 +126,7 @@ public record IncarnationMark(
       long atMs = buffer.getLong();
       Map<Wallet, Long> known = new HashMap<>();
       while (buffer.hasRemaining()) {
-        byte[] wallet = new byte[Wallet.BYTES];
-        buffer.get(wallet);
-        known.put(Wallet.of(wallet), buffer.getLong());
+        known.put(Wallet.of(EntryCodec.take(buffer, Wallet.BYTES)), buffer.getLong());
       }
       long lostBytes = known.getOrDefault(LOST_BYTES, 0L);
       long discarded = known.getOrDefault(DISCARDED, 0L);
@@ -137,9 +135,7 @@ public record IncarnationMark(
       if (lostBytes == 0 && discarded > 0 && discarded < NUMBERED.size()) {
         basis = NUMBERED.get((int) discarded);
       }
-      known.remove(WHOLE);
-      known.remove(LOST_BYTES);
-      known.remove(DISCARDED);
+      known.keySet().removeAll(List.of(WHOLE, LOST_BYTES, DISCARDED));
       return new IncarnationMark(
           incarnation, complete == COMPLETE, known, atMs, lostBytes, isSalvage, basis);
     } catch (BufferUnderflowException e) {

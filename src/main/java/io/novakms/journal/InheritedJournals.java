@@ -87,9 +87,9 @@ final class InheritedJournals {
   }
 
   /** None is read, and all stay where they are. */
-  InheritedJournals(JournalSetup setup, Succession succession) {
-    this.setup = setup;
-    this.succession = succession;
+  InheritedJournals(JournalParts parts) {
+    this.setup = parts.setup();
+    this.succession = parts.succession();
   }
 
   /**
@@ -99,11 +99,10 @@ final class InheritedJournals {
    * @throws JournalException as {@link Journal#open}. Once this wallet has a journal, not for that
    *     of a member, which may be writing to it
    */
-  static InheritedJournals read(
-      JournalSetup setup, SegmentFiles own, Succession succession, JournalReader records) {
-    InheritedJournals found = new InheritedJournals(setup, succession);
+  static InheritedJournals read(JournalParts parts, SegmentFiles own, JournalReader records) {
+    InheritedJournals found = new InheritedJournals(parts);
     return Journal.whileClosed(
-        setup,
+        parts.setup(),
         () -> {
           found.find(own);
           found.deliver(own, records);
@@ -118,14 +117,14 @@ final class InheritedJournals {
    * @return the new names
    * @throws JournalException as {@link Journal#open}; some files may have their new names then
    */
-  static List<String> setAside(JournalSetup setup, SegmentFiles own, Succession succession) {
+  static List<String> setAside(JournalParts parts, SegmentFiles own) {
     return Journal.whileClosed(
-        setup,
+        parts.setup(),
         () -> {
-          long atMs = setup.clock().millis();
+          long atMs = parts.setup().clock().millis();
           List<String> names = new ArrayList<>(own.setAside(atMs));
           for (SegmentFiles files : own.ofOtherWallets()) {
-            if (!succession.isMember().test(files.wallet())) {
+            if (!parts.succession().isMember().test(files.wallet())) {
               names.addAll(setAside(files, atMs));
             }
           }
@@ -284,13 +283,10 @@ final class InheritedJournals {
     try {
       long count = left.history.deliver(records);
       left.isRead = true;
-      left.history
-          .gap()
-          .filter(gap -> left.isIncomplete())
-          .ifPresent(
-              gap ->
-                  LOG.log(
-                      Level.WARNING, "an inherited journal is incomplete: {0}", gap.getMessage()));
+      if (left.isIncomplete()) {
+        String gap = left.history.gap().orElseThrow().getMessage();
+        LOG.log(Level.WARNING, "an inherited journal is incomplete: {0}", gap);
+      }
       LOG.log(
           Level.INFO,
           "read {0} records that a node with the wallet {1} left in KMS_DATA_DIR",

@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
  */
 public final class Journal {
   private final List<String> others;
-  private final LoadedSegments loaded;
+  private final SegmentHistory loaded;
   private final JournalWriter writer;
   private final ClaimLog claims;
   private final Compactor compactor;
@@ -55,10 +55,10 @@ public final class Journal {
       LoadedClaims claimed)
       throws IOException {
     this.others = files.underOtherSecrets();
-    this.loaded = loaded;
+    this.loaded = loaded.history();
     this.files = files;
     this.diskLock = new AtomicReference<>(diskLock);
-    this.isRewritten = loaded.isRewritten();
+    this.isRewritten = loaded.history().isRewritten();
     this.writer = new JournalWriter(setup, files, loaded, this::letGo);
     this.claims =
         new ClaimLog(
@@ -103,7 +103,7 @@ public final class Journal {
   static Journal open(JournalSetup setup, SegmentFiles files, Closeable lock, JournalReader records)
       throws IOException {
     LoadedClaims claimed = new LoadedClaims(records);
-    LoadedSegments loaded = new JournalLoader(files).load(claimed);
+    LoadedSegments loaded = LoadedSegments.load(files, claimed);
     Journal journal = new Journal(setup, files, lock, loaded, claimed);
     journal.writer.begin();
     return journal;
@@ -115,13 +115,8 @@ public final class Journal {
    * @throws JournalException as {@link #open}
    */
   static <T> T whileClosed(JournalSetup setup, DiskWork<T> work) {
-    try {
-      Closeable diskLock = lock(setup);
-      try {
-        return work.run();
-      } finally {
-        diskLock.close();
-      }
+    try (Closeable _ = lock(setup)) {
+      return work.run();
     } catch (IOException e) {
       throw JournalException.of(e);
     }
@@ -198,7 +193,7 @@ public final class Journal {
 
   /** Returns whether the journal had been closed in order. */
   boolean wasSealed() {
-    return loaded.wasSealed();
+    return loaded.end() != null && loaded.end().kind() == SegmentEnd.Kind.CLOSED;
   }
 
   /** Completes once all that was appended before this call is on the disk; fails as that does. */
@@ -301,7 +296,14 @@ public final class Journal {
 
   /** How it is now. */
   public JournalStatus status() {
-    return writer.status(compactor.problem(), others);
+    return status(Optional.empty());
+  }
+
+  /**
+   * As {@link #status()}; the problem of a failed journal is followed by {@code healingProblem}.
+   */
+  JournalStatus status(Optional<String> healingProblem) {
+    return writer.status(compactor.problem(), healingProblem, others);
   }
 
   /**

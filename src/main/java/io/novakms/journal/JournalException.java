@@ -102,17 +102,15 @@ public final class JournalException extends KmsException {
 
   /** What a journal that could not be opened says of {@code cause}. */
   static JournalException of(IOException cause) {
-    if (cause instanceof LaterFormatException) {
-      return new JournalException(Problem.LATER, cause, cause.getMessage());
-    }
-    if (cause instanceof DamagedException) {
-      return new JournalException(Problem.DAMAGED, cause, cause.getMessage());
-    }
-    if (cause instanceof DiskAccessException) {
-      return new JournalException(Problem.FORBIDDEN, cause, cause.getMessage());
-    }
-    return new JournalException(
-        cause instanceof DiskFullException ? Problem.FULL : Problem.UNREADABLE, cause);
+    Problem problem =
+        switch (cause) {
+          case LaterFormatException _ -> Problem.LATER;
+          case DamagedException _ -> Problem.DAMAGED;
+          case DiskAccessException _ -> Problem.FORBIDDEN;
+          case DiskFullException _ -> Problem.FULL;
+          default -> Problem.UNREADABLE;
+        };
+    return new JournalException(problem, cause, cause.getMessage());
   }
 
   /** What is wrong. */

@@ -1,15 +1,11 @@
 package io.novakms.journal;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
 import io.novakms.journal.JournalStatus.State;
 import io.novakms.model.KmsException;
-import io.novakms.model.Scheduler;
-import io.novakms.store.DataStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,12 +23,7 @@ final class JournalMaintenance {
   private static final long CLEANED_BYTES = JournalSetup.SEGMENT_BYTES;
 
   private final Supplier<JournalOpening> current;
-  private final DataStore store;
-  private final DurableLog log;
-  private final IncarnationKeeper incarnations;
-  private final Scheduler scheduler;
-  private final Executor executor;
-  private final Disk disk;
+  private final JournalParts parts;
   private final Consumer<JournalOpening> heal;
   private final Consumer<JournalOpening> vanished;
   private final BooleanSupplier isLost;
@@ -50,30 +41,20 @@ final class JournalMaintenance {
   /**
    * One that did not begin.
    *
-   * @param current the journal that was opened last; it is left alone while {@code log} does not
-   *     write to it
-   * @param setup has the disk and its threads
+   * @param current the journal that was opened last; it is left alone while the log does not write
+   *     to it
    * @param heal tries once to replace a journal that has failed
    * @param vanished is told that the files of the journal were removed or replaced
    * @param isLost whether the node waits for a lost journal
    */
   JournalMaintenance(
       Supplier<JournalOpening> current,
-      DataStore store,
-      DurableLog log,
-      IncarnationKeeper incarnations,
-      Scheduler scheduler,
-      JournalSetup setup,
+      JournalParts parts,
       Consumer<JournalOpening> heal,
       Consumer<JournalOpening> vanished,
       BooleanSupplier isLost) {
     this.current = current;
-    this.store = store;
-    this.log = log;
-    this.incarnations = incarnations;
-    this.scheduler = scheduler;
-    this.executor = setup.executor();
-    this.disk = setup.disk();
+    this.parts = parts;
     this.heal = heal;
     this.vanished = vanished;
     this.isLost = isLost;
@@ -94,13 +75,13 @@ final class JournalMaintenance {
 
   private void again() {
     if (!ended) {
-      scheduler.after(INTERVAL, this::handOn);
+      parts.scheduler().after(INTERVAL, this::handOn);
     }
   }
 
   private void handOn() {
     try {
-      executor.execute(this::run);
+      parts.setup().executor().execute(this::run);
     } catch (RejectedExecutionException e) {
       LOG.log(Level.DEBUG, "the node is stopping: maintenance of its journal has ended");
     }
@@ -111,8 +92,8 @@ final class JournalMaintenance {
       JournalOpening now = current.get();
       if (now.journal().isPresent()) {
         // Before the log is asked: where the store is another one by then, this one is closed.
-        CurrentRecords held = now.held(store);
-        now.journal().filter(log::isOf).ifPresent(journal -> maintain(now, journal, held));
+        CurrentRecords held = now.held();
+        now.journal().filter(parts.log()::isOf).ifPresent(journal -> maintain(now, journal, held));
       }
     } catch (KmsException e) {
       LOG.log(Level.DEBUG, "the master secret has changed in the meantime: {0}", e.getMessage());
@@ -137,11 +118,11 @@ final class JournalMaintenance {
     if (journal.failure().isEmpty()) {
       // An inherited journal must stay while its missing files may be put back.
       if (!isLost.getAsBoolean()) {
-        opening.tidyInherited(store);
+        opening.tidyInherited();
       }
       compact(journal, held);
-      opening.advanceRewrite(executor);
-      incarnations.goesOn();
+      opening.advanceRewrite();
+      parts.incarnations().goesOn();
       journal.failIfDecayed(held);
     }
     logStatus(journal.status());
@@ -161,7 +142,7 @@ final class JournalMaintenance {
   private void countDamagedFiles() {
     try {
       if (!isCounted || damagedFiles > 0) {
-        damagedFiles = FormerFiles.countDamaged(disk);
+        damagedFiles = FormerFiles.countDamaged(parts.setup().disk());
         isCounted = true;
       }
     } catch (IOException e) {
@@ -183,7 +164,7 @@ final class JournalMaintenance {
       journal.maintain(held, CLEANED_BYTES);
     } else {
       // Twice this age leaves a quarter of a retention period for the compaction itself.
-      long maxAgeMs = store.limits().tombstoneRetention().toMillis() / 8 * 7;
+      long maxAgeMs = parts.store().limits().tombstoneRetention().toMillis() / 8 * 7;
       journal.maintain(held, CLEANED_BYTES, maxAgeMs);
     }
   }

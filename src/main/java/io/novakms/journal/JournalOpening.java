@@ -9,12 +9,11 @@ import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.JournalRewrite.Source;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
-import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.StoreTotals;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,11 +58,10 @@ final class JournalOpening {
   }
 
   private final MasterSecret secret;
-  private final SecretHash hash;
   private final Mode mode;
   private final Optional<DamageRemedy> remedy;
   private final Runnable nudged;
-  private final DataStore target;
+  private final JournalParts parts;
   private final CompletableFuture<Journal> done = new CompletableFuture<>();
   private volatile long records;
   private volatile boolean nudges;
@@ -89,11 +87,10 @@ final class JournalOpening {
       MasterSecret secret,
       Mode mode,
       Optional<DamageRemedy> remedy,
-      DataStore target,
+      JournalParts parts,
       Runnable nudged) {
-    this.target = target;
+    this.parts = parts;
     this.secret = secret;
-    this.hash = secret.hash();
     this.remedy = remedy;
     this.mode = mode;
     this.nudged = nudged;
@@ -104,7 +101,7 @@ final class JournalOpening {
   }
 
   SecretHash hash() {
-    return hash;
+    return secret.hash();
   }
 
   Mode mode() {
@@ -196,33 +193,36 @@ final class JournalOpening {
   }
 
   /** Reads the journal. If that finds damage, applies the remedy, and reads the replacement. */
-  Journal read(
-      JournalSetup setup, Wallet self, Succession succession, Memory memory, Scheduler scheduler) {
+  Journal read(Memory memory) {
     try {
-      return readWhole(setup, self, succession, memory, scheduler);
+      return readWhole(memory);
     } catch (JournalException e) {
       if (remedy.isEmpty() || e.problem() != Problem.DAMAGED || records > 0) {
         throw e;
       }
     }
-    SegmentFiles own = new SegmentFiles(setup, self, secret);
-    RecordsUnderSecret store = target.under(hash);
+    RecordsUnderSecret store = store();
     Journal.whileClosed(
-        setup,
-        () ->
-            new DamagedJournals(setup, own, succession)
-                .replace(remedy.get(), replay(setup, store), store));
-    return readWhole(setup, self, succession, memory, scheduler);
+        parts.setup(),
+        () -> new DamagedJournals(parts, secret).replace(remedy.get(), replay(store), store));
+    return readWhole(memory);
   }
 
-  private StoreReplay replay(JournalSetup setup, RecordsUnderSecret store) {
+  private RecordsUnderSecret store() {
+    return parts.store().under(hash());
+  }
+
+  private StoreReplay replay(RecordsUnderSecret store) {
     boolean takesSalvage =
         mode == Mode.READ_OLDER || remedy.equals(Optional.of(DamageRemedy.SALVAGE));
-    return new StoreReplay(target, store, setup.heap(), takesSalvage, () -> records++);
+    return new StoreReplay(
+        parts.store(), store, parts.setup().heap(), takesSalvage, () -> records++);
   }
 
   /** Returns the journals that {@link #read} has read; {@code own} is its result. */
-  FoundJournals found(Wallet self, Journal own, int generation) {
+  FoundJournals found(Journal own) {
+    Wallet self = parts.self().get();
+    int generation = secret.generation();
     List<Found> all = new ArrayList<>(inherited.found());
     all.addAll(older.found());
     own.loadedPosition().ifPresent(at -> all.add(new Found(self, at, own.isRewritten())));
@@ -295,13 +295,14 @@ final class JournalOpening {
    *
    * @throws KmsException where it can't be used
    */
-  private Journal readWhole(
-      JournalSetup setup, Wallet self, Succession succession, Memory memory, Scheduler scheduler) {
-    RecordsUnderSecret store = target.under(hash);
-    StoreReplay replay = replay(setup, store);
-    SegmentFiles own = new SegmentFiles(setup, self, secret);
-    older = new OlderJournals(setup, self, secret, succession);
-    inherited = new InheritedJournals(setup, succession);
+  private Journal readWhole(Memory memory) {
+    JournalSetup setup = parts.setup();
+    Wallet self = parts.self().get();
+    RecordsUnderSecret store = store();
+    StoreReplay replay = replay(store);
+    SegmentFiles own = parts.files(secret);
+    older = new OlderJournals(parts, secret);
+    inherited = new InheritedJournals(parts);
     if (memory == Memory.DURABLE && Journal.whileClosed(setup, () -> own.numbers().isEmpty())) {
       source = Source.STORE;
       return Journal.open(setup, self, secret, replay);
@@ -312,7 +313,7 @@ final class JournalOpening {
       older.read(replay);
     }
     if (mode != Mode.AFRESH) {
-      inherited = InheritedJournals.read(setup, own, succession, replay);
+      inherited = InheritedJournals.read(parts, own, replay);
     }
     if (secret.generation() > 0) {
       boolean isUnread =
@@ -327,7 +328,7 @@ final class JournalOpening {
     try {
       replay.requireComplete();
       inheritDamage(read);
-      new UnwrittenRecords(store, read, scheduler).write();
+      new UnwrittenRecords(store, read, parts.scheduler()).write();
       return read;
     } catch (RuntimeException e) {
       read.close();
@@ -336,22 +337,17 @@ final class JournalOpening {
   }
 
   /** Starts the rewrite that {@code read} needs, if any, now that the store writes to it. */
-  void beginRewrite(
-      Journal read,
-      RecordsUnderSecret store,
-      IncarnationKeeper incarnations,
-      Scheduler scheduler,
-      Executor executor) {
+  void beginRewrite(Journal read) {
+    RecordsUnderSecret store = store();
     if (source != null) {
-      UnwrittenRecords copies = new UnwrittenRecords(store, read, scheduler);
-      rewrite = new JournalRewrite(source, read, store, copies, older, incarnations);
-      advanceRewrite(executor);
+      rewrite = new JournalRewrite(parts, source, read, store, older);
+      advanceRewrite();
     }
   }
 
   /** Resumes the rewrite, if one is unfinished. Returns at once. */
-  void advanceRewrite(Executor executor) {
-    Optional.ofNullable(rewrite).ifPresent(begun -> begun.advance(executor));
+  void advanceRewrite() {
+    Optional.ofNullable(rewrite).ifPresent(JournalRewrite::advance);
   }
 
   /** Logs what {@link #read} has found. */
@@ -400,7 +396,8 @@ final class JournalOpening {
   }
 
   /** Closes the journal, once it was read; completes when that is done, and fails as it does. */
-  CompletableFuture<Void> close(Executor executor) {
+  CompletableFuture<Void> close() {
+    Executor executor = parts.setup().executor();
     JournalReplacement begun = replacement;
     if (begun != null) {
       return begun.cancel().thenComposeAsync(Journal::close, executor);
@@ -413,13 +410,14 @@ final class JournalOpening {
   }
 
   /** Those of former wallets; there are none before {@link #journal} is there. */
-  void tidyInherited(DataStore store) {
-    inherited.tidy(store.under(hash));
+  void tidyInherited() {
+    inherited.tidy(store());
   }
 
-  /** What {@code store} holds, as the journal asks for it. */
-  CurrentRecords held(DataStore store) {
-    RecordsUnderSecret records = store.under(hash);
+  /** What the store holds, as the journal asks for it. */
+  CurrentRecords held() {
+    RecordsUnderSecret records = store();
+    StoreTotals totals = parts.store().totals();
     return new CurrentRecords() {
       @Override
       public void ifCurrent(AppId app, DataRecord record, Runnable copy) {
@@ -428,7 +426,7 @@ final class JournalOpening {
 
       @Override
       public long journalBytes() {
-        return EntryCodec.frameBytes(store.totals().records(), store.totals().contentBytes());
+        return EntryCodec.frameBytes(totals.records(), totals.contentBytes());
       }
     };
   }

@@ -2,8 +2,6 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalException.Problem;
-import io.novakms.model.Scheduler;
-import io.novakms.model.Wallet;
 import io.novakms.store.RecordsUnderSecret;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,24 +26,13 @@ import java.util.concurrent.TimeoutException;
  * methods.
  */
 final class JournalReplacement {
-  /**
-   * The journal's owner, and its memory.
-   *
-   * @param store holds every record that the node has acknowledged
-   * @param endIncarnation ends the present incarnation
-   */
-  record Parts(
-      JournalSetup setup,
-      Wallet self,
-      MasterSecret secret,
-      Succession succession,
-      RecordsUnderSecret store,
-      IncarnationKeeper incarnations,
-      Runnable endIncarnation) {}
 
   private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
 
-  private final Parts parts;
+  private final JournalParts parts;
+  private final MasterSecret secret;
+  private final RecordsUnderSecret store;
+  private final Runnable endIncarnation;
   private final Journal broken;
   private final CompletableFuture<Void> closed;
   private final CompletableFuture<Journal> result = new CompletableFuture<>();
@@ -62,9 +49,16 @@ final class JournalReplacement {
   /** The number of the copy, once an attempt has tried to commit it; otherwise 0. */
   private long number;
 
-  /** Closes {@code broken}, which must have failed, and takes over its lock. Does no I/O. */
-  JournalReplacement(Parts parts, Journal broken) {
+  /**
+   * Closes {@code broken}, which must have failed, and takes over its lock. Does no I/O. The store
+   * must hold every record that the node has acknowledged.
+   */
+  JournalReplacement(
+      JournalParts parts, MasterSecret secret, Journal broken, Runnable endIncarnation) {
     this.parts = parts;
+    this.secret = secret;
+    this.store = parts.store().under(secret.hash());
+    this.endIncarnation = endIncarnation;
     this.broken = broken;
     this.isForeign = broken.failure().filter(e -> e.problem() == Problem.REPLACED).isPresent();
     this.lock = broken.surrenderLock();
@@ -81,8 +75,8 @@ final class JournalReplacement {
    * @return empty if the former journal is still being closed, or after {@link #cancel}
    * @throws io.novakms.model.KmsException if this attempt failed; it may be repeated
    */
-  Optional<Journal> attempt(Scheduler scheduler) {
-    if (!awaitClosed(scheduler) || !enter()) {
+  Optional<Journal> attempt() {
+    if (!awaitClosed() || !enter()) {
       return Optional.empty();
     }
     try {
@@ -116,9 +110,9 @@ final class JournalReplacement {
   }
 
   /** The former journal must be idle, or it could create a segment over the copy. */
-  private boolean awaitClosed(Scheduler scheduler) {
+  private boolean awaitClosed() {
     try {
-      scheduler.await(closed, CLOSING_TIME);
+      parts.scheduler().await(closed, CLOSING_TIME);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return false;
@@ -131,14 +125,14 @@ final class JournalReplacement {
   private Journal replace() throws IOException {
     // The directory may have been removed, together with the lock's file.
     relock();
-    SegmentFiles files = new SegmentFiles(parts.setup(), parts.self(), parts.secret());
+    SegmentFiles files = parts.files(secret);
     long next = number == 0 ? firstNumber(files) : number;
     try (JournalCopy copy = new JournalCopy(files, next)) {
-      copy.addRecords(parts.store());
+      copy.addRecords(store);
       copy.addClaims(broken.claims().snapshot());
       // Not earlier: a node whose disk stays broken can still confirm absences in its incarnation.
       if (isForeign || broken.position().filter(at -> at.segment() < next).isEmpty()) {
-        parts.endIncarnation().run();
+        endIncarnation.run();
       }
       copy.addIncarnation(presentIncarnation());
       copy.seal(files.generation() > 0);
@@ -166,20 +160,19 @@ final class JournalReplacement {
 
   private IncarnationMark presentIncarnation() {
     List<IncarnationMark> marks = new ArrayList<>();
-    parts
-        .incarnations()
-        .keepIn(
-            mark -> {
-              marks.add(mark);
-              // The node must not state this incarnation before the new journal is open.
-              return CompletableFuture.failedFuture(broken.failure().orElseThrow());
-            });
+    IncarnationKeeper incarnations = parts.incarnations();
+    incarnations.keepIn(
+        mark -> {
+          marks.add(mark);
+          // The node must not state this incarnation before the new journal is open.
+          return CompletableFuture.failedFuture(broken.failure().orElseThrow());
+        });
     return marks.stream().findFirst().orElseThrow(() -> broken.failure().orElseThrow());
   }
 
   private void setAside() throws IOException {
     unlock();
-    FormerFiles.setAside(parts.setup(), parts.self(), parts.secret(), parts.succession());
+    FormerFiles.setAside(parts, secret);
     relock();
   }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -37,7 +36,7 @@ final class JournalRewrite {
   private final RecordsUnderSecret store;
   private final UnwrittenRecords copies;
   private final OlderJournals older;
-  private final IncarnationKeeper incarnations;
+  private final JournalParts parts;
   private final AtomicBoolean isRunning = new AtomicBoolean();
   private volatile boolean isOver;
 
@@ -48,26 +47,25 @@ final class JournalRewrite {
 
   /** Creates a rewrite; every later change of {@code store} must go to {@code journal}. */
   JournalRewrite(
+      JournalParts parts,
       Source source,
       Journal journal,
       RecordsUnderSecret store,
-      UnwrittenRecords copies,
-      OlderJournals older,
-      IncarnationKeeper incarnations) {
+      OlderJournals older) {
     this.source = source;
     this.journal = journal;
     this.store = store;
-    this.copies = copies;
+    this.copies = new UnwrittenRecords(store, journal, parts.scheduler());
     this.older = older;
-    this.incarnations = incarnations;
+    this.parts = parts;
     this.walk = store.walk();
   }
 
-  /** Starts or resumes the work on {@code executor}, unless it is running or over. */
-  void advance(Executor executor) {
+  /** Starts or resumes the work on a thread of the disk, unless it is running or over. */
+  void advance() {
     if (!isOver && isRunning.compareAndSet(false, true)) {
       try {
-        executor.execute(this::run);
+        parts.setup().executor().execute(this::run);
       } catch (RejectedExecutionException e) {
         isRunning.set(false);
       }
@@ -76,7 +74,8 @@ final class JournalRewrite {
 
   private void run() {
     try {
-      if (!journal.isRewritten() && (source != Source.MEMBERS || incarnations.hasCaughtUp())) {
+      if (!journal.isRewritten()
+          && (source != Source.MEMBERS || parts.incarnations().hasCaughtUp())) {
         copy();
         mark();
       }
@@ -105,7 +104,7 @@ final class JournalRewrite {
     store.requireOpen();
     // The mark lets a restart continue the last incarnation in the journal, so that must be this
     // one.
-    copies.await(incarnations.keepIn(journal::append));
+    copies.await(parts.incarnations().keepIn(journal::append));
     copies.await(journal.markRewritten());
     LOG.log(Level.INFO, "the journal is complete under the newest generation of the master secret");
   }

@@ -12,43 +12,41 @@ import java.util.UUID;
  */
 sealed interface JournalState {
   /** Returns the latest opening; empty before the first. */
-  Optional<JournalOpening> latest();
+  default Optional<JournalOpening> latest() {
+    return switch (this) {
+      case Unopened _ -> Optional.empty();
+      case Reading reading -> Optional.of(reading.opening());
+      case InUse used -> Optional.of(used.opening());
+      case Outdated due -> due.before().latest();
+      case Ended ended -> ended.last();
+    };
+  }
 
   /** Returns whether the store with this epoch has written to the latest opening. */
   default boolean isUsedBy(UUID epoch) {
-    return false;
+    return this instanceof InUse used && used.writer().equals(epoch)
+        || this instanceof Outdated due && due.before().isUsedBy(epoch);
   }
 
   /** Returns whether {@code opening} is the latest one, and may still be used. */
   default boolean isAt(JournalOpening opening) {
-    return false;
+    return (this instanceof Reading || this instanceof InUse) && latest().get() == opening;
   }
 
   /** Returns the state after the decision to open the journal again. */
   default JournalState outdated(Optional<DamageRemedy> remedy) {
-    return new Outdated(this, remedy);
+    return switch (this) {
+      case Ended _ -> this;
+      case Outdated due -> new Outdated(due.before(), remedy);
+      default -> new Outdated(this, remedy);
+    };
   }
 
   /** No master secret has been verified yet. */
-  record Unopened() implements JournalState {
-    @Override
-    public Optional<JournalOpening> latest() {
-      return Optional.empty();
-    }
-  }
+  record Unopened() implements JournalState {}
 
   /** The journal is being read, could not be read, or must wait before the store writes to it. */
-  record Reading(JournalOpening opening) implements JournalState {
-    @Override
-    public Optional<JournalOpening> latest() {
-      return Optional.of(opening);
-    }
-
-    @Override
-    public boolean isAt(JournalOpening other) {
-      return opening == other;
-    }
-  }
+  record Reading(JournalOpening opening) implements JournalState {}
 
   /**
    * The store with the epoch {@code writer} writes to the journal.
@@ -56,46 +54,11 @@ sealed interface JournalState {
    * @param healingProblem why the latest attempt to replace the failed journal did not succeed
    */
   record InUse(JournalOpening opening, UUID writer, Optional<String> healingProblem)
-      implements JournalState {
-    @Override
-    public Optional<JournalOpening> latest() {
-      return Optional.of(opening);
-    }
-
-    @Override
-    public boolean isUsedBy(UUID epoch) {
-      return writer.equals(epoch);
-    }
-
-    @Override
-    public boolean isAt(JournalOpening other) {
-      return opening == other;
-    }
-  }
+      implements JournalState {}
 
   /** The next tick opens the journal again, and applies {@code remedy} if it is damaged. */
-  record Outdated(JournalState before, Optional<DamageRemedy> remedy) implements JournalState {
-    @Override
-    public Optional<JournalOpening> latest() {
-      return before.latest();
-    }
-
-    @Override
-    public boolean isUsedBy(UUID epoch) {
-      return before.isUsedBy(epoch);
-    }
-
-    @Override
-    public JournalState outdated(Optional<DamageRemedy> next) {
-      return new Outdated(before, next);
-    }
-  }
+  record Outdated(JournalState before, Optional<DamageRemedy> remedy) implements JournalState {}
 
   /** The node stops, and opens nothing more. */
-  record Ended(Optional<JournalOpening> latest) implements JournalState {
-    @Override
-    public JournalState outdated(Optional<DamageRemedy> remedy) {
-      return this;
-    }
-  }
+  record Ended(Optional<JournalOpening> last) implements JournalState {}
 }

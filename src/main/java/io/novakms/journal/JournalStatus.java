@@ -53,21 +53,4 @@ public record JournalStatus(
   public JournalStatus {
     others = List.copyOf(others);
   }
-
-  JournalStatus withProblem(String text) {
-    return new JournalStatus(
-        state,
-        Optional.of(text),
-        segments,
-        bytes,
-        queuedRecords,
-        queuedBytes,
-        writtenRecords,
-        syncs,
-        lastSync,
-        releasedSegments,
-        loadedRecords,
-        tornBytes,
-        others);
-  }
 }

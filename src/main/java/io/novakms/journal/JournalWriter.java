@@ -50,7 +50,7 @@ final class JournalWriter {
     this.letGo = letGo;
     this.queue = new WriteQueue(loaded, setup.segmentBytes());
     this.seal = loaded.seal();
-    this.position = loaded.position();
+    this.position = loaded.history().position();
   }
 
   /**
@@ -173,8 +173,11 @@ final class JournalWriter {
         ask(() -> queue.table().numbers()).stream().filter(number -> number > released).toList());
   }
 
-  JournalStatus status(Optional<JournalException> otherProblem, List<String> others) {
-    return ask(() -> queue.status(otherProblem, others));
+  JournalStatus status(
+      Optional<JournalException> otherProblem,
+      Optional<String> healingProblem,
+      List<String> others) {
+    return ask(() -> queue.status(otherProblem, healingProblem, others));
   }
 
   private <T> T ask(Supplier<T> question) {

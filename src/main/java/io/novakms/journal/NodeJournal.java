@@ -55,12 +55,10 @@ public final class NodeJournal {
   private static final long REWRITE_MARGIN_SEGMENTS = 3;
 
   private final JournalSetup setup;
-  private final Succession succession;
-  private final Supplier<Wallet> self;
+  private final JournalParts parts;
   private final DataStore store;
   private final DurableLog log;
   private final IncarnationKeeper incarnations;
-  private final Scheduler scheduler;
   private final Runnable opened;
   private final JournalMaintenance maintenance;
   private volatile JournalListener listener = JournalListener.NONE;
@@ -88,25 +86,20 @@ public final class NodeJournal {
       Scheduler scheduler,
       Runnable opened) {
     this.setup = setup;
-    this.succession =
+    Succession succession =
         new Succession(
             incarnations::isOtherMember,
             wallet -> history.lastUser().filter(wallet::equals).isPresent(),
             store.limits().tombstoneRetention());
-    this.self = self;
+    this.parts = new JournalParts(setup, self, succession, store, log, incarnations, scheduler);
     this.store = store;
     this.log = log;
     this.incarnations = incarnations;
-    this.scheduler = scheduler;
     this.opened = opened;
     this.maintenance =
         new JournalMaintenance(
             () -> state.latest().orElseThrow(),
-            store,
-            log,
-            incarnations,
-            scheduler,
-            setup,
+            parts,
             this::heal,
             this::vanished,
             () -> listener.lacksData());
@@ -155,7 +148,7 @@ public final class NodeJournal {
     }
     JournalOpening opening = latest.get();
     try {
-      Journal journal = scheduler.await(opening.done(), MOMENT);
+      Journal journal = parts.scheduler().await(opening.done(), MOMENT);
       boolean isReplaced = log.isOf(journal) && incarnations.hasCaughtUp();
       Optional<NotReady> lacking =
           opening.isUnread(journal) && !isReplaced ? replacement.get() : Optional.empty();
@@ -182,12 +175,11 @@ public final class NodeJournal {
    * @return whether it is intact, and reaches each of {@code positions} in the same incarnation
    */
   public CompletableFuture<Boolean> reaches(MasterSecret secret, List<JournalPosition> positions) {
-    SegmentFiles files = new SegmentFiles(setup, self.get(), secret);
+    SegmentFiles files = parts.files(secret);
     CompletableFuture<Boolean> result =
         CompletableFuture.supplyAsync(
                 () ->
-                    Journal.whileClosed(setup, () -> SegmentHistory.of(files).found())
-                        .map(FoundJournals.Found::position)
+                    Journal.whileClosed(setup, () -> SegmentHistory.of(files).position())
                         .filter(end -> positions.stream().allMatch(end::continues))
                         .isPresent(),
                 setup.executor())
@@ -295,15 +287,7 @@ public final class NodeJournal {
     return state
         .latest()
         .flatMap(JournalOpening::journal)
-        .map(Journal::status)
-        .map(this::withHealingProblem);
-  }
-
-  private JournalStatus withHealingProblem(JournalStatus status) {
-    return healingProblem()
-        .filter(any -> status.state() == JournalStatus.State.FAILED)
-        .map(why -> status.withProblem(status.problem().orElseThrow() + ". " + why))
-        .orElse(status);
+        .map(journal -> journal.status(healingProblem()));
   }
 
   private Optional<String> healingProblem() {
@@ -329,8 +313,7 @@ public final class NodeJournal {
       maintenance.end();
     }
     log.shut();
-    return last.map(opening -> opening.close(setup.executor()))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return last.map(JournalOpening::close).orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   private void vanished(JournalOpening opening) {
@@ -348,7 +331,7 @@ public final class NodeJournal {
         opening.journal().orElseThrow().requireWorkingDisk();
       }
       replacement(opening)
-          .flatMap(begun -> begun.attempt(scheduler))
+          .flatMap(JournalReplacement::attempt)
           .ifPresent(next -> continueWith(next, opening));
     } catch (KmsException e) {
       Optional<String> problem =
@@ -377,7 +360,8 @@ public final class NodeJournal {
         return opening.replacement();
       }
       if (!listener.lacksData() && !opening.isUnread(broken)) {
-        opening.beginReplacement(new JournalReplacement(replacementParts(opening), broken));
+        opening.beginReplacement(
+            new JournalReplacement(parts, opening.secret(), broken, listener::vanished));
         return opening.replacement();
       }
       // A store that lacks data replaces nothing: the files may be a volume that mounted late.
@@ -386,17 +370,6 @@ public final class NodeJournal {
     }
     opened.run();
     return Optional.empty();
-  }
-
-  private JournalReplacement.Parts replacementParts(JournalOpening opening) {
-    return new JournalReplacement.Parts(
-        setup,
-        self.get(),
-        opening.secret(),
-        succession,
-        store.under(opening.hash()),
-        incarnations,
-        listener::vanished);
   }
 
   private void continueWith(Journal next, JournalOpening opening) {
@@ -454,11 +427,11 @@ public final class NodeJournal {
         state instanceof Outdated due
             ? due.remedy().filter(any -> former.orElseThrow().hash().equals(secret.hash()))
             : Optional.empty();
-    JournalOpening next = new JournalOpening(secret, history.mode(secret), remedy, store, opened);
+    JournalOpening next = new JournalOpening(secret, history.mode(secret), remedy, parts, opened);
     boolean isHandedOver = former.isPresent() && handOver(former.get(), secret);
     state = new Reading(next);
     former
-        .map(last -> last.close(setup.executor()).handle((none, failure) -> failure == null))
+        .map(last -> last.close().handle((none, failure) -> failure == null))
         .orElseGet(() -> CompletableFuture.completedFuture(false))
         .thenAcceptAsync(isClosed -> open(next, isHandedOver && isClosed), setup.executor());
     return next;
@@ -489,11 +462,11 @@ public final class NodeJournal {
   private void open(JournalOpening opening, boolean isDurable) {
     try {
       if (opening.mode() == Mode.AFRESH) {
-        FormerFiles.setAside(setup, self.get(), opening.secret(), succession);
+        FormerFiles.setAside(parts, opening.secret());
         forgetAside(opening);
       }
       Memory memory = history.memory(store.feed().epoch(), isDurable);
-      Journal journal = opening.read(setup, self.get(), succession, memory, scheduler);
+      Journal journal = opening.read(memory);
       if (opening.mode() != Mode.AFRESH) {
         noteBase(journal);
       }
@@ -517,9 +490,8 @@ public final class NodeJournal {
   }
 
   private void reportOrClose(Journal journal, JournalOpening opening) {
-    MasterSecret secret = opening.secret();
     try {
-      listener.found(secret.firstHash(), opening.found(self.get(), journal, secret.generation()));
+      listener.found(opening.secret().firstHash(), opening.found(journal));
     } catch (IOException e) {
       journal.close();
       throw JournalException.of(e);
@@ -577,8 +549,7 @@ public final class NodeJournal {
 
   private void openLog(Journal journal, JournalOpening opening) {
     log.open(journal);
-    opening.beginRewrite(
-        journal, store.under(opening.hash()), incarnations, scheduler, setup.executor());
+    opening.beginRewrite(journal);
   }
 
   private static String words(Throwable cause) {

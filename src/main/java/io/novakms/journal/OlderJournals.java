@@ -19,8 +19,7 @@ final class OlderJournals {
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
 
-  private final JournalSetup setup;
-  private final Succession succession;
+  private final JournalParts parts;
 
   /** This wallet's journal in each older generation, newest first. */
   private final List<SegmentFiles> own = new ArrayList<>();
@@ -33,11 +32,10 @@ final class OlderJournals {
   /** How many calls of {@link #delete} in a row found that a journal's wallet is not a member. */
   private Map<SegmentFiles, Integer> absences;
 
-  OlderJournals(JournalSetup setup, Wallet self, MasterSecret secret, Succession succession) {
-    this.setup = setup;
-    this.succession = succession;
+  OlderJournals(JournalParts parts, MasterSecret secret) {
+    this.parts = parts;
     for (int generation = secret.generation() - 1; generation >= 0; generation--) {
-      own.add(new SegmentFiles(setup, self, secret, generation));
+      own.add(new SegmentFiles(parts.setup(), parts.self().get(), secret, generation));
     }
   }
 
@@ -71,27 +69,27 @@ final class OlderJournals {
     boolean isNeeded = true;
     for (int i = 0; isNeeded && i < own.size(); i++) {
       SegmentFiles files = own.get(i);
-      List<SegmentFiles> older = own.subList(i + 1, own.size());
-      InheritedJournals inherited = InheritedJournals.read(setup, files, succession, records);
-      isNeeded =
-          Journal.whileClosed(
-              setup,
-              () -> {
-                SegmentHistory history = SegmentHistory.of(files);
-                history.deliver(records);
-                found.addAll(inherited.found());
-                if (inherited.isAnyIncomplete()) {
-                  incompleteGenerations.add(files.generation());
-                }
-                history.found().ifPresent(found::add);
-                inherited.afterDamage().forEach(afterDamage::putIfAbsent);
-                history
-                    .incarnation()
-                    .filter(mark -> mark.lostBytes() > 0)
-                    .ifPresent(mark -> afterDamage.putIfAbsent(files.wallet(), mark));
-                return !history.isRewritten() && areNeeded(older, inherited);
-              });
+      InheritedJournals inherited = InheritedJournals.read(parts, files, records);
+      isNeeded = Journal.whileClosed(parts.setup(), () -> read(files, inherited, records));
     }
+  }
+
+  /** Reads this wallet's journal of one generation, and returns whether older ones are needed. */
+  private boolean read(SegmentFiles files, InheritedJournals inherited, JournalReader records)
+      throws IOException {
+    SegmentHistory history = SegmentHistory.of(files);
+    history.deliver(records);
+    found.addAll(inherited.found());
+    if (inherited.isAnyIncomplete()) {
+      incompleteGenerations.add(files.generation());
+    }
+    history.found().ifPresent(found::add);
+    inherited.afterDamage().forEach(afterDamage::putIfAbsent);
+    if (history.lostBytes() > 0) {
+      afterDamage.putIfAbsent(files.wallet(), history.incarnation().orElseThrow());
+    }
+    List<SegmentFiles> older = own.subList(own.indexOf(files) + 1, own.size());
+    return !history.isRewritten() && areNeeded(older, inherited);
   }
 
   /** Returns the journals that {@link #read} has read. */
@@ -112,7 +110,7 @@ final class OlderJournals {
   /** Renames them as {@link InheritedJournals#setAside} does, and returns the new names. */
   List<String> setAside() {
     return own.stream()
-        .flatMap(files -> InheritedJournals.setAside(setup, files, succession).stream())
+        .flatMap(files -> InheritedJournals.setAside(parts, files).stream())
         .toList();
   }
 
@@ -129,7 +127,8 @@ final class OlderJournals {
       }
       absences = ofOtherWallets();
     }
-    absences.replaceAll((files, n) -> succession.isMember().test(files.wallet()) ? 0 : n + 1);
+    absences.replaceAll(
+        (files, n) -> parts.succession().isMember().test(files.wallet()) ? 0 : n + 1);
     for (SegmentFiles files : List.copyOf(absences.keySet())) {
       if (absences.get(files) >= InheritedJournals.GONE) {
         delete(files);

@@ -24,11 +24,6 @@ record SegmentEnd(Kind kind, boolean isCut, long offset, long keptEnd, long byte
     OPENED
   }
 
-  /** How many bytes of a batch that was not finished there are. */
-  long tornBytes() {
-    return bytesEnd - keptEnd;
-  }
-
   boolean nextMustFollow() {
     return kind == Kind.ROLLED || kind == Kind.OPENED;
   }

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /** The segments of one identity as files of a disk. */
@@ -37,8 +36,7 @@ final class SegmentFiles {
   private final JournalIdentity identity;
   private final JournalKey key;
   private final List<SecretHash> earlier;
-  private final RandomGenerator random;
-  private final int bytes;
+  private final JournalSetup setup;
 
   /** The segments that this object has created and not deleted, by number. */
   private final Map<Long, Created> created = new ConcurrentHashMap<>();
@@ -60,31 +58,19 @@ final class SegmentFiles {
   /** The segments that it wrote while {@code generation} was the newest one of {@code secret}. */
   SegmentFiles(JournalSetup setup, Wallet wallet, MasterSecret secret, int generation) {
     this(
-        setup.disk(),
-        new JournalIdentity(
-            wallet,
-            generation == secret.generation()
-                ? secret.hash()
-                : secret.earlierHashes().get(generation)),
+        setup,
+        new JournalIdentity(wallet, secret.hashes().get(generation)),
         secret.keys(generation).journalKey(),
-        secret.earlierHashes().subList(0, generation),
-        setup.random(),
-        setup.segmentBytes());
+        secret.hashes().subList(0, generation));
   }
 
   private SegmentFiles(
-      Disk disk,
-      JournalIdentity identity,
-      JournalKey key,
-      List<SecretHash> earlier,
-      RandomGenerator random,
-      int bytes) {
-    this.disk = disk;
+      JournalSetup setup, JournalIdentity identity, JournalKey key, List<SecretHash> earlier) {
+    this.setup = setup;
+    this.disk = setup.disk();
     this.identity = identity;
     this.key = key;
     this.earlier = earlier;
-    this.random = random;
-    this.bytes = bytes;
   }
 
   /** The wallet of the node that writes them. */
@@ -127,7 +113,7 @@ final class SegmentFiles {
 
   /** Returns {@code file} as a segment; empty if its header is lost, or is that of another file. */
   Optional<Segment> ofAnyWallet(String name, DiskFile file) throws IOException {
-    return SegmentHeader.decodeDamaged(encodedHeader(file, name))
+    return SegmentHeader.decodeDamaged(SegmentHeader.readEncoded(file, name))
         .filter(header -> header.purpose() == Purpose.SEGMENT)
         .filter(header -> header.identity().secret().equals(identity.secret()))
         .filter(header -> of(header.identity()).name(header.number()).equals(name))
@@ -182,7 +168,7 @@ final class SegmentFiles {
   /** Returns false if the disk is known to lack room for a copy of that size and a segment. */
   boolean mayHaveRoomFor(long copyBytes) {
     try {
-      return disk.freeBytes() >= copyBytes + bytes;
+      return disk.freeBytes() >= copyBytes + setup.segmentBytes();
     } catch (IOException e) {
       return true;
     }
@@ -204,7 +190,7 @@ final class SegmentFiles {
   }
 
   private SegmentFiles of(JournalIdentity other) {
-    return new SegmentFiles(disk, other, key, earlier, random, bytes);
+    return new SegmentFiles(setup, other, key, earlier);
   }
 
   /** Tolerates as much as {@link JournalRemains}, which leaves the journal of a member alone. */
@@ -212,7 +198,8 @@ final class SegmentFiles {
     for (String name : names) {
       try (DiskFile file = disk.open(name)) {
         Optional<JournalIdentity> owner =
-            SegmentHeader.decodeDamaged(encodedHeader(file, name)).map(SegmentHeader::identity);
+            SegmentHeader.decodeDamaged(SegmentHeader.readEncoded(file, name))
+                .map(SegmentHeader::identity);
         if (owner.isEmpty()) {
           continue;
         }
@@ -263,7 +250,7 @@ final class SegmentFiles {
       isObstructed = true;
       throw GuardedFile.overwritten(name(number));
     }
-    SegmentHeader header = newHeader(number, bytes);
+    SegmentHeader header = newHeader(number, setup.segmentBytes());
     Draft draft = prepare(header);
     try {
       GuardedFile file = new GuardedFile(name(number), draft.commitOpen(), header);
@@ -292,7 +279,7 @@ final class SegmentFiles {
 
   private SegmentHeader newHeader(long number, long length) {
     byte[] salt = new byte[JournalKey.SALT_BYTES];
-    random.nextBytes(salt);
+    setup.random().nextBytes(salt);
     short format = earlier.isEmpty() ? SegmentHeader.FIRST_FORMAT : SegmentHeader.ROTATED_FORMAT;
     return new SegmentHeader(Purpose.SEGMENT, number, length, identity, salt, format);
   }
@@ -341,27 +328,15 @@ final class SegmentFiles {
   }
 
   private SegmentHeader header(DiskFile file, long number) throws IOException {
-    SegmentHeader header = header(file, name(number));
+    SegmentHeader header =
+        SegmentHeader.decode(SegmentHeader.readEncoded(file, name(number)))
+            .orElseThrow(() -> new DamagedException(name(number), 0, "its header is damaged"));
     if (!header.identity().equals(identity)
         || header.number() != number
         || header.purpose() != Purpose.SEGMENT) {
       throw new DamagedException(name(number), 0, ANOTHER);
     }
     return header;
-  }
-
-  private static SegmentHeader header(DiskFile file, String name) throws IOException {
-    return SegmentHeader.decode(encodedHeader(file, name))
-        .orElseThrow(() -> new DamagedException(name, 0, "its header is damaged"));
-  }
-
-  private static byte[] encodedHeader(DiskFile file, String name) throws IOException {
-    byte[] encoded = new byte[SegmentHeader.BYTES];
-    file.read(0, encoded, 0, encoded.length);
-    if (SegmentHeader.isOfLaterFormat(encoded)) {
-      throw new LaterFormatException(name, 0);
-    }
-    return encoded;
   }
 
   /** Deletes the segment {@code number}; it may come back until the disk is synced. */

@@ -1,8 +1,10 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.JournalKey;
+import io.novakms.disk.DiskFile;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -50,8 +52,8 @@ record SegmentHeader(
   }
 
   /**
-   * Reads what {@link #encoded} wrote; empty where the bytes are none, were altered, or {@linkplain
-   * #isOfLaterFormat are of a later format}.
+   * Reads what {@link #encoded} wrote; empty where the bytes are none, were altered, or are of a
+   * later format.
    */
   static Optional<SegmentHeader> decode(byte[] encoded) {
     ByteBuffer buffer = ByteBuffer.wrap(encoded);
@@ -97,12 +99,21 @@ record SegmentHeader(
     return bytes == 0;
   }
 
-  /** Returns whether these {@link #BYTES} bytes are a header as a later release writes it. */
-  static boolean isOfLaterFormat(byte[] encoded) {
+  /**
+   * Returns the first {@link #BYTES} bytes of a file, with zeros for those that it lacks.
+   *
+   * @throws LaterFormatException if they are a header as a later release writes it
+   */
+  static byte[] readEncoded(DiskFile file, String name) throws IOException {
+    byte[] encoded = new byte[BYTES];
+    file.read(0, encoded, 0, BYTES);
     ByteBuffer buffer = ByteBuffer.wrap(encoded);
-    return buffer.getInt(CRC_AT) == crc(encoded)
+    if (buffer.getInt(CRC_AT) == crc(encoded)
         && buffer.getLong() == MAGIC
-        && buffer.getShort() > ROTATED_FORMAT;
+        && buffer.getShort() > ROTATED_FORMAT) {
+      throw new LaterFormatException(name, 0);
+    }
+    return encoded;
   }
 
   private static int crc(byte[] encoded) {

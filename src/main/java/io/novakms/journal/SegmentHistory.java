@@ -82,6 +82,19 @@ final class SegmentHistory {
     return end;
   }
 
+  /** Returns how many bytes of an unfinished batch there are. */
+  long tornBytes() {
+    return end == null ? 0 : end.bytesEnd() - end.keptEnd();
+  }
+
+  /** Returns how far the journal reaches; empty if it has no incarnation. */
+  Optional<JournalPosition> position() {
+    return incarnation()
+        .map(
+            mark ->
+                new JournalPosition(mark.incarnation(), files.generation(), last, end.offset()));
+  }
+
   /** The last incarnation that wrote to it. */
   Optional<IncarnationMark> incarnation() {
     return Optional.ofNullable(incarnation);
@@ -89,10 +102,7 @@ final class SegmentHistory {
 
   /** Returns whose journal this is and how far it reaches; empty if it has no incarnation. */
   Optional<FoundJournals.Found> found() {
-    return incarnation()
-        .map(
-            mark -> new JournalPosition(mark.incarnation(), files.generation(), last, end.offset()))
-        .map(position -> new FoundJournals.Found(files.wallet(), position, isRewritten));
+    return position().map(at -> new FoundJournals.Found(files.wallet(), at, isRewritten));
   }
 
   /** Returns {@link IncarnationMark#lostBytes} of the last incarnation; 0 if there is none. */
@@ -105,10 +115,13 @@ final class SegmentHistory {
     return incarnation != null && incarnation.isSalvage();
   }
 
-  /** Throws if this is a salvaged journal, and {@code records} may not have its records. */
-  void requireReadableBy(JournalReader records) throws SalvagedJournalException {
+  /**
+   * Treats a salvaged journal like the damaged one, unless {@code records} may have its records.
+   */
+  void requireReadableBy(JournalReader records) throws DamagedException {
     if (isSalvage() && !records.takesSalvage()) {
-      throw new SalvagedJournalException(files.name(incarnationSegment));
+      throw new DamagedException(
+          files.name(incarnationSegment), 0, "it has the remains of a damaged journal");
     }
   }
 

@@ -22,15 +22,14 @@ final class SegmentTable {
   private long released;
 
   /** The segments that were loaded, all of them finished. */
-  SegmentTable(LoadedSegments loaded, int segmentBytes) {
+  SegmentTable(SegmentHistory loaded, int segmentBytes) {
     this.bytesByNumber = loaded.segments();
     this.segmentBytes = segmentBytes;
-    this.next = loaded.next();
+    this.next = loaded.last() + 1;
     this.unfinished = next;
     this.bytes = bytesByNumber.values().stream().mapToLong(Long::longValue).sum();
-    bytesByNumber
-        .keySet()
-        .forEach(number -> times.put(number, loaded.times().getOrDefault(number, 0L)));
+    bytesByNumber.forEach(
+        (number, _) -> times.put(number, loaded.times().getOrDefault(number, 0L)));
   }
 
   long next() {

@@ -68,10 +68,6 @@ final class Tail {
     problem = reason;
   }
 
-  boolean needsSegment() {
-    return spare == null;
-  }
-
   /** Why there is no further segment; null where there is, or soon will be. */
   JournalException problem() {
     return problem;

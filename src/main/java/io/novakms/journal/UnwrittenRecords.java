@@ -17,22 +17,13 @@ import java.util.concurrent.TimeoutException;
  * that is held is on the disk has to be told the truth. And cleaning keeps only what is held: of
  * two records that were joined it would lose both, and of one that was replaced in memory only, the
  * last that there is.
+ *
+ * @param store the store into which {@code journal} was replayed
  */
-final class UnwrittenRecords {
+record UnwrittenRecords(RecordsUnderSecret store, Journal journal, Scheduler scheduler) {
   private static final long MOST_PENDING_BYTES = 1 << 20;
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(60);
   private static final Duration PAUSE = Duration.ofMillis(50);
-
-  private final RecordsUnderSecret store;
-  private final Journal journal;
-  private final Scheduler scheduler;
-
-  /** Those of {@code store}, of which {@code journal} was replayed. */
-  UnwrittenRecords(RecordsUnderSecret store, Journal journal, Scheduler scheduler) {
-    this.store = store;
-    this.journal = journal;
-    this.scheduler = scheduler;
-  }
 
   /**
    * Writes them, and returns once they are on the disk.

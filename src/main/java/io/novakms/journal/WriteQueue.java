@@ -45,13 +45,13 @@ final class WriteQueue {
   WriteQueue(LoadedSegments loaded, int segmentBytes) {
     this.loaded = loaded;
     this.segmentBytes = segmentBytes;
-    this.table = new SegmentTable(loaded, segmentBytes);
+    this.table = new SegmentTable(loaded.history(), segmentBytes);
     this.tail = new Tail(segmentBytes);
-    if (loaded.isWhole()) {
+    if (loaded.history().isWhole()) {
       // Else that incarnation is over: written again, it would be behind the cut, as if it had gone
       // on.
-      this.incarnation = loaded.incarnation().map(IncarnationMark::encoded).orElse(null);
-      this.incarnationSegment = loaded.incarnationSegment();
+      this.incarnation = loaded.history().incarnation().map(IncarnationMark::encoded).orElse(null);
+      this.incarnationSegment = loaded.history().incarnationSegment();
     }
   }
 
@@ -198,7 +198,7 @@ final class WriteQueue {
 
   /** Whether a segment is to be made ahead. */
   boolean needsSegment() {
-    return !isEnded() && tail.needsSegment() && tail.problem() == null;
+    return !isEnded() && tail.spare() == null && tail.problem() == null;
   }
 
   /** Whether no segment could be made, so that it is to be tried again. */
@@ -233,12 +233,16 @@ final class WriteQueue {
     return failure != null || closing;
   }
 
-  JournalStatus status(Optional<JournalException> otherProblem, List<String> others) {
+  JournalStatus status(
+      Optional<JournalException> otherProblem,
+      Optional<String> healingProblem,
+      List<String> others) {
+    String healing = failure == null ? "" : healingProblem.map(why -> ". " + why).orElse("");
     return new JournalStatus(
         state(),
         Optional.ofNullable(failure != null ? failure : full != null ? full : tail.problem())
             .or(() -> otherProblem)
-            .map(Throwable::getMessage),
+            .map(problem -> problem.getMessage() + healing),
         table.count(),
         table.bytes(),
         (long) pending.size() + unwritten.size(),
@@ -248,7 +252,7 @@ final class WriteQueue {
         Optional.ofNullable(lastSync),
         table.released(),
         loaded.records(),
-        loaded.tornBytes(),
+        loaded.history().tornBytes(),
         others);
   }
 

@@ -21,9 +21,9 @@ import io.novakms.store.DataStore;
 import io.novakms.sync.CaughtUpPoll.Confirmation;
 import io.novakms.sync.snapshot.SnapshotPull;
 import java.lang.System.Logger.Level;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,7 +68,7 @@ public final class StaleData {
   private final Parts parts;
   private final boolean isReplaceable;
   private final Duration retention;
-  private final Clock clock;
+  private final InstantSource clock;
   private final Optional<Membership.Store> kept;
   private final long startedMs;
   private Membership last;
@@ -110,7 +110,7 @@ public final class StaleData {
    * @param files keep it over a restart
    */
   public StaleData(
-      Parts parts, WriteConcern concern, Duration retention, Clock clock, NodeFiles files) {
+      Parts parts, WriteConcern concern, Duration retention, InstantSource clock, NodeFiles files) {
     this.parts = parts;
     this.isReplaceable = concern.compareTo(WriteConcern.MAJORITY) >= 0;
     this.retention = retention;

@@ -6,6 +6,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.time.Clock;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +49,7 @@ public final class DataStore {
   private final Supplier<Wallet> self;
   private volatile StoreLimits limits;
   private final Clock clock;
-  private final Clock forgetting;
+  private final InstantSource forgetting;
   private final ChangeFeed feed;
   private final RecordLog log;
   private final WalletPool pool = new WalletPool();
@@ -73,7 +74,7 @@ public final class DataStore {
       Supplier<Wallet> self,
       StoreLimits limits,
       Clock clock,
-      Clock forgetting,
+      InstantSource forgetting,
       RandomGenerator random,
       RecordLog log) {
     this.self = Objects.requireNonNull(self, "self");

@@ -6,6 +6,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.time.Clock;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +26,7 @@ import java.util.function.ToLongFunction;
  */
 public final class RecordsUnderSecret {
   private final Clock clock;
-  private final Clock forgetting;
+  private final InstantSource forgetting;
   final ConcurrentMap<AppId, Namespace> namespaces = new ConcurrentHashMap<>();
   private final Function<AppId, Namespace> create;
   private volatile DigestBuild build;
@@ -44,7 +45,7 @@ public final class RecordsUnderSecret {
    * @param maker makes the namespace of an app, which asks whether the store is closed
    */
   RecordsUnderSecret(
-      SecretHash secret, Clock clock, Clock forgetting, StoreDigest digest, Maker maker) {
+      SecretHash secret, Clock clock, InstantSource forgetting, StoreDigest digest, Maker maker) {
     this.secret = secret;
     this.clock = clock;
     this.forgetting = forgetting;
@@ -112,7 +113,7 @@ public final class RecordsUnderSecret {
       throw new KmsException(Kind.BAD_REQUEST, e.getMessage(), e);
     }
     if (ttlMs < 0) {
-      throw new KmsException(Kind.BAD_REQUEST, "ttl_ms must not be negative");
+      throw KmsException.badRequest("ttl_ms must not be negative");
     }
   }
 
@@ -372,8 +373,7 @@ public final class RecordsUnderSecret {
 
   private Namespace namespace(AppId app) {
     if (app.equals(AppId.CLUSTER)) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "app id 0 belongs to the cluster and stores nothing");
+      throw KmsException.badRequest("app id 0 belongs to the cluster and stores nothing");
     }
     Namespace known = namespaces.get(app);
     return known != null ? known : namespaces.computeIfAbsent(app, create);

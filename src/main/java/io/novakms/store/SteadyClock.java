@@ -3,8 +3,7 @@ package io.novakms.store;
 import io.novakms.model.Ticker;
 import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
+import java.time.InstantSource;
 
 /**
  * The wall clock, bounded by the monotonic clock: it follows the wall clock, and advances at most
@@ -12,7 +11,7 @@ import java.time.ZoneOffset;
  * more than that while, and it catches up with a wall clock that was corrected. It times what can't
  * be undone, such as forgetting records. Safe for use by many threads.
  */
-public final class SteadyClock extends Clock {
+public final class SteadyClock implements InstantSource {
   private static final long NANOS_PER_MS = 1_000_000;
   private static final int FASTEST = 2;
 
@@ -41,15 +40,5 @@ public final class SteadyClock extends Clock {
   @Override
   public Instant instant() {
     return Instant.ofEpochMilli(millis());
-  }
-
-  @Override
-  public ZoneId getZone() {
-    return ZoneOffset.UTC;
-  }
-
-  @Override
-  public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("always UTC");
   }
 }

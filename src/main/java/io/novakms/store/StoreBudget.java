@@ -1,7 +1,7 @@
 package io.novakms.store;
 
 import io.novakms.config.HeapShares;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 final class StoreBudget {
   private final StoreLimits limits;
   private final FormerStores former;
-  private final Clock clock;
+  private final InstantSource clock;
 
   private final long maxWithOverdue;
 
@@ -27,7 +27,7 @@ final class StoreBudget {
    *
    * @param former gives way once it has been kept for long enough by {@code clock}
    */
-  StoreBudget(StoreLimits limits, FormerStores former, Clock clock) {
+  StoreBudget(StoreLimits limits, FormerStores former, InstantSource clock) {
     this.limits = limits;
     this.former = former;
     this.clock = clock;

@@ -25,11 +25,9 @@ public final class StoreFullException extends KmsException {
   static StoreFullException ofApp(long maxBytes) {
     return new StoreFullException(
         true,
-        "the storage of this app is full: its keys and values, with "
-            + RecordCost.BASE_BYTES
-            + " bytes more for each, may take "
-            + maxBytes
-            + " bytes together; delete some, or write smaller ones");
+        ("the storage of this app is full: its keys and values, with %s bytes more for each, may"
+                + " take %s bytes together; delete some, or write smaller ones")
+            .formatted(RecordCost.BASE_BYTES, maxBytes));
   }
 
   /** The app's values fit its quota, but its history leaves no room for the write. */

@@ -21,6 +21,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +33,7 @@ import java.util.function.Predicate;
 final class StorageGraph {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
 
-  final Clock forgetting;
+  final InstantSource forgetting;
   final ClusterClock agreed;
   final KnownIncarnations incarnations;
   final DurableLog log;

@@ -34,11 +34,11 @@ class JournalReplacementTest {
     threads.isSlow = true;
     long operations = disk.operations();
 
-    assertThat(replacement.attempt(threads)).isEmpty();
+    assertThat(replacement.attempt()).isEmpty();
     assertThat(disk.operations()).isEqualTo(operations);
 
     threads.isSlow = false;
-    assertThat(replacement.attempt(threads)).isPresent();
+    assertThat(replacement.attempt()).isPresent();
   }
 
   @Test
@@ -51,7 +51,7 @@ class JournalReplacementTest {
     // The thread that releases the lock has not run yet.
     threads.isSlow = true;
 
-    assertThat(replacement.attempt(threads)).isEmpty();
+    assertThat(replacement.attempt()).isEmpty();
     assertThat(disk.files()).isEqualTo(files);
     threads.disk.runAll();
     assertThat(result).isCompletedExceptionally();
@@ -60,9 +60,9 @@ class JournalReplacementTest {
   @Test
   void newJournalKeepsTheLockAndIsNotReplacedAgain() {
     JournalReplacement replacement = afterFailedSync();
-    Journal next = replacement.attempt(threads).orElseThrow();
+    Journal next = replacement.attempt().orElseThrow();
 
-    assertThat(replacement.attempt(threads)).isEmpty();
+    assertThat(replacement.attempt()).isEmpty();
     assertThat(replacement.cancel()).isCompletedWithValue(next);
     threads.disk.runAll();
     assertThat(disk.lock("lock")).isEmpty();
@@ -73,10 +73,10 @@ class JournalReplacementTest {
     JournalReplacement replacement = afterFailedSync();
     DiskWatch watch = disk.watch();
     watch.before("rename .*", () -> disk.failNext("sync \\."));
-    assertThatThrownBy(() -> replacement.attempt(threads)).isInstanceOf(JournalException.class);
+    assertThatThrownBy(() -> replacement.attempt()).isInstanceOf(JournalException.class);
     String draft = watch.take("rename .*").get(0);
 
-    assertThat(replacement.attempt(threads)).isPresent();
+    assertThat(replacement.attempt()).isPresent();
 
     assertThat(watch.take("rename .*")).startsWith(draft);
   }
@@ -87,9 +87,9 @@ class JournalReplacementTest {
     JournalReplacement replacement = begin();
     int files = disk.segments().size();
     disk.watch().before("rename journal-.*segment", () -> disk.failNext("rename .*(?<!segment)"));
-    assertThatThrownBy(() -> replacement.attempt(threads)).isInstanceOf(JournalException.class);
+    assertThatThrownBy(() -> replacement.attempt()).isInstanceOf(JournalException.class);
 
-    assertThat(replacement.attempt(threads)).isPresent();
+    assertThat(replacement.attempt()).isPresent();
 
     assertThat(disk.segments()).filteredOn(name -> name.startsWith("former-")).hasSize(files);
     assertThat(endedIncarnations).hasPositiveValue();
@@ -106,15 +106,16 @@ class JournalReplacementTest {
   private JournalReplacement begin() {
     JournaledNode memory = JournaledNode.started(new SimulatedDisk(), Fixtures.WALLET, 1);
     memory.open();
-    return new JournalReplacement(
-        new JournalReplacement.Parts(
+    JournalParts parts =
+        new JournalParts(
             setup,
-            Fixtures.WALLET,
-            Fixtures.SECRET,
+            () -> Fixtures.WALLET,
             new Succession(any -> false, any -> false, JournaledNode.RETENTION),
-            memory.store.under(Fixtures.SECRET.hash()),
+            memory.store,
+            memory.log,
             new RecordingKeeper(7, Set.of()),
-            endedIncarnations::incrementAndGet),
-        broken);
+            threads);
+    return new JournalReplacement(
+        parts, Fixtures.SECRET, broken, endedIncarnations::incrementAndGet);
   }
 }

@@ -40,7 +40,7 @@ class TailTest {
       assertThat(tail.offset()).isLessThanOrEqualTo(tail.segment().usableEnd());
       expected += SIZE;
     }
-    assertThat(tail.needsSegment()).isTrue();
+    assertThat(tail.spare()).isNull();
   }
 
   @Test
