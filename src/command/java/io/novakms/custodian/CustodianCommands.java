@@ -6,6 +6,7 @@ import io.novakms.model.Measurement;
 import io.novakms.registry.VersionListing;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
+import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.OriginCheck;
@@ -141,12 +142,14 @@ public final class CustodianCommands {
       requireNoEnclaves(copy.file(), options.rpc(), authorities);
     }
     CustodianKey key = key(options.keyFile());
-    return new ShareDelivery(copy, key, node, registry, proof(target), origin(target), clock)
+    return new ShareDelivery(
+            copy, key, node, registry, proof(target), origin(target), report, clock)
         .give(options.purpose(), warning, () -> options.isConfirmed() || terminal.agrees());
   }
 
   private ImageProof proof(NodeTarget target) {
-    return new ImageProof(target.verifier(), target.image(), crypto.random(), report);
+    return new ImageProof(
+        new AttestationCheck(target.verifier(), crypto.random()), target.image(), report);
   }
 
   private OriginProof origin(NodeTarget target) {

@@ -24,7 +24,6 @@ import io.novakms.secret.custody.ShareReceiver;
 import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelope;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -36,7 +35,7 @@ public final class CustodianKey {
   private final Optional<HybridKeyPair> hybrid;
   private final SecretSealing sealing;
   private final EnvelopeCipher envelopes;
-  private final SecureRandom random;
+  private final CryptoProviders providers;
 
   /** The custodian who holds {@code keys} and, unless it is a former key, {@code hybrid}. */
   public CustodianKey(P384KeyPair keys, Optional<HybridKeyPair> hybrid, CryptoProviders providers) {
@@ -44,7 +43,7 @@ public final class CustodianKey {
     this.keys = keys;
     this.sealing = new SecretSealing(providers);
     this.envelopes = new EnvelopeCipher(providers, keys);
-    this.random = providers.random();
+    this.providers = providers;
   }
 
   /** Returns the entry of {@code KMS_CUSTODIANS} for these keys. */
@@ -83,15 +82,11 @@ public final class CustodianKey {
     try {
       share = open(file.cluster(), entry);
     } catch (DecryptionException e) {
-      throw bad(
-          "the share of "
-              + entry.custodian().name()
-              + " does not open: it was sealed for"
-              + " another cluster, or altered");
+      throw bad(entry, "does not open: it was sealed for another cluster, or altered");
     }
     if (!entry.isOf(share)) {
       share.destroy();
-      throw bad("the share of " + entry.custodian().name() + " is not what the file commits to");
+      throw bad(entry, "is not what the file commits to");
     }
     return share;
   }
@@ -104,11 +99,7 @@ public final class CustodianKey {
     }
     HybridKeyPair own =
         hybrid.orElseThrow(
-            () ->
-                bad(
-                    "the share of "
-                        + name
-                        + " is sealed to a hybrid key, which this key file lacks"));
+            () -> bad(entry, "is sealed to a hybrid key, which this key file lacks"));
     return sealing.open(
         own, CustodyFile.hybridInfo(cluster, name, index), index, (HybridBox) entry.sealed());
   }
@@ -118,8 +109,7 @@ public final class CustodianKey {
    * holder of this key sealed it (protocol, section 4).
    */
   public ObjectNode seal(TeePublicKey node, JsonNode body) {
-    byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
-    random.nextBytes(nonce);
+    byte[] nonce = providers.randomBytes(Aes256Gcm.NONCE_BYTES);
     byte[] text = body.toString().getBytes(StandardCharsets.UTF_8);
     try {
       EncryptedPayload sealed = new EncryptedPayload(nonce, envelopes.encrypt(node, nonce, text));
@@ -149,7 +139,8 @@ public final class CustodianKey {
     }
   }
 
-  private static KmsException bad(String why) {
-    return new KmsException(Kind.BAD_REQUEST, CustodyFileReader.BAD_FILE, why, null);
+  private static KmsException bad(CustodyEntry entry, String fault) {
+    String share = "the share of " + entry.custodian().name() + " ";
+    return new KmsException(Kind.BAD_REQUEST, CustodyFileReader.BAD_FILE, share + fault);
   }
 }

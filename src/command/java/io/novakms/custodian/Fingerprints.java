@@ -35,11 +35,8 @@ final class Fingerprints {
         report.line("key " + (i + 1), custodian.name() + " " + describe(custodian));
       } catch (IllegalArgumentException e) {
         throw new ToolException(
-            "entry "
-                + (i + 1)
-                + " of "
-                + file
-                + " is not a complete line of 'custodian new-key': have it sent again");
+            "entry %s of %s is not a complete line of 'custodian new-key': have it sent again"
+                .formatted(i + 1, file));
       }
     }
   }

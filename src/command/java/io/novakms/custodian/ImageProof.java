@@ -1,38 +1,20 @@
 package io.novakms.custodian;
 
 import io.novakms.attestation.Attestation;
-import io.novakms.attestation.AttestationVerifier;
 import io.novakms.model.Measurement;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.AttestationCheck.Proven;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
  * Has a node prove which image runs in its enclave. The proof is fresh, and about the wallet and
  * the teePubkey that the node says it has: what is sealed for that key opens in that image only.
+ *
+ * @param wanted the image that a node has to run; empty where any will do, or none
  */
-final class ImageProof {
-  private final AttestationCheck check;
-  private final Optional<Measurement> wanted;
-  private final Report report;
-
-  /**
-   * Shows on {@code report} what nodes prove.
-   *
-   * @param wanted the image that a node has to run; empty where any will do, or none
-   */
-  ImageProof(
-      AttestationVerifier verifier,
-      Optional<Measurement> wanted,
-      SecureRandom random,
-      Report report) {
-    this.check = new AttestationCheck(verifier, random);
-    this.wanted = wanted;
-    this.report = report;
-  }
+record ImageProof(AttestationCheck check, Optional<Measurement> wanted, Report report) {
 
   /** Returns whether only the image that the custodian named passes. */
   boolean isRequired() {

@@ -27,7 +27,7 @@ import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
  * 8018 with PBKDF2-HMAC-SHA256 and AES-256-CBC), in PEM (RFC 7468). {@link PrivateKeys} describes
  * the content. A P-384 key that OpenSSL wrote is read too.
  */
-final class KeyFile {
+record KeyFile(Path path, CryptoProviders crypto) {
   /** As little as a password may have. */
   static final int LEAST_PASSWORD = 12;
 
@@ -39,15 +39,6 @@ final class KeyFile {
 
   /** Providers encode a password differently, so the result must not depend on their order. */
   private static final Provider PROVIDER = new BouncyCastleProvider();
-
-  private final Path path;
-  private final CryptoProviders crypto;
-
-  /** The file at {@code path}. */
-  KeyFile(Path path, CryptoProviders providers) {
-    this.path = path;
-    this.crypto = providers;
-  }
 
   /**
    * Writes {@code keys} to a new file, which only its owner may read where the file system knows
@@ -124,13 +115,9 @@ final class KeyFile {
     } catch (ToolException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw damaged();
+      throw new ToolException(
+          path + " is not a complete key in PEM; it is damaged, so use another copy");
     }
-  }
-
-  private ToolException damaged() {
-    return new ToolException(
-        path + " is not a complete key in PEM; it is damaged, so use another copy");
   }
 
   private static void requireGood(char[] password) {

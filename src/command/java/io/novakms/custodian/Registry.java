@@ -42,10 +42,8 @@ record Registry(ChainSnapshot snapshot) {
       BigInteger id = chain.chainId();
       if (!id.equals(cluster.chainId())) {
         throw new ToolException(
-            "the provider serves chain "
-                + id
-                + ", but the custody file is for chain "
-                + cluster.chainId());
+            "the provider serves chain %s, but the custody file is for chain %s"
+                .formatted(id, cluster.chainId()));
       }
       return new Registry(chain.read());
     } catch (KmsException e) {

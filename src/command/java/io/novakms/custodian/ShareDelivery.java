@@ -5,9 +5,9 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
 import io.novakms.registry.Member;
 import io.novakms.secret.custody.CustodyEntry;
-import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
@@ -30,37 +30,16 @@ import tools.jackson.databind.node.ObjectNode;
  * it runs the image that was named, and the custodian has agreed; and then only in an envelope for
  * that registered key, and sealed for a hybrid key that the node's wallet has signed.
  */
-final class ShareDelivery {
+record ShareDelivery(
+    SavedCopy copy,
+    CustodianKey key,
+    NodeClient node,
+    Registry registry,
+    ImageProof image,
+    OriginProof origin,
+    Report report,
+    Clock clock) {
   private static final int NOT_FOUND = 404;
-
-  private final SavedCopy copy;
-  private final CustodyFile file;
-  private final CustodianKey key;
-  private final NodeClient node;
-  private final Registry registry;
-  private final ImageProof image;
-  private final OriginProof origin;
-  private final Report report;
-  private final Clock clock;
-
-  ShareDelivery(
-      SavedCopy copy,
-      CustodianKey key,
-      NodeClient node,
-      Registry registry,
-      ImageProof image,
-      OriginProof origin,
-      Clock clock) {
-    this.copy = copy;
-    this.file = copy.file();
-    this.key = key;
-    this.node = node;
-    this.registry = registry;
-    this.image = image;
-    this.origin = origin;
-    this.report = origin.report();
-    this.clock = clock;
-  }
 
   /**
    * Does it.
@@ -71,22 +50,22 @@ final class ShareDelivery {
    * @throws ToolException where nothing was sent, unless it is an {@link UnknownOutcomeException}
    */
   boolean give(Purpose purpose, Optional<String> warning, BooleanSupplier agrees) {
-    SecretShare share = key.open(file);
+    SecretShare share = key.open(copy.file());
     try {
-      report.file(file, Optional.of(registry));
-      Optional<String> objection = registry.objectionTo(file.cluster());
+      report.file(copy.file(), Optional.of(registry));
+      Optional<String> objection = registry.objectionTo(copy.file().cluster());
       if (objection.isPresent()) {
-        throw new ToolException(objection.get() + ": nothing was sent");
+        throw notSent(objection.get());
       }
       NodeClient.ReportedIdentity receiver = receiver();
       ShareReceiver hybrid = shareKeyOf(receiver);
       List<OriginRecord> origins = origin.showOf(copy, node);
-      CustodyEntry entry = key.entryIn(file);
+      CustodyEntry entry = key.entryIn(copy.file());
       report.line("giver", entry.custodian().name() + ", share " + entry.index());
       report.line("purpose", purpose.word());
       warning.ifPresent(text -> report.line("warning", text));
       if (!agrees.getAsBoolean()) {
-        throw new ToolException("not confirmed: nothing was sent");
+        throw notSent("not confirmed");
       }
       return sendWith(origins, () -> offer(purpose, share, hybrid), receiver.key())
           .show(report, image.isRequired());
@@ -96,36 +75,27 @@ final class ShareDelivery {
   }
 
   private ObjectNode offer(Purpose purpose, SecretShare share, ShareReceiver hybrid) {
-    ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
-    return key.hybridForm(offer, hybrid);
+    return key.hybridForm(new ShareOffer(purpose, copy.file(), share, clock.instant()), hybrid);
   }
 
   /** Returns the node's signed hybrid key. */
   private ShareReceiver shareKeyOf(NodeClient.ReportedIdentity receiver) {
     NodeClient.Content response = node.getContent(ShareReceiver.ROUTE);
     if (response.status() == NOT_FOUND) {
-      throw new ToolException(
+      throw notSent(
           "the node has no hybrid key for shares. Use a node of release 2.0.0 or later, whose"
-              + " front passes "
-              + ShareReceiver.ROUTE
-              + " on: nothing was sent");
+              + " front passes %s on".formatted(ShareReceiver.ROUTE));
     }
     if (!response.isGood()) {
-      throw new ToolException(
-          "the node answered "
-              + ShareReceiver.ROUTE
-              + " with status "
-              + response.status()
-              + ". Try again: nothing was sent");
+      throw notSent(
+          "the node answered %s with status %s. Try again"
+              .formatted(ShareReceiver.ROUTE, response.status()));
     }
     Eip191 signatures = new Eip191(CryptoProviders.available());
     ShareReceiver signed =
         ShareReceiver.verified(
                 node.json(response).body(), receiver.wallet(), receiver.key(), signatures)
-            .orElseThrow(
-                () ->
-                    new ToolException(
-                        "the node's wallet did not sign its key for shares: nothing was sent"));
+            .orElseThrow(() -> notSent("the node's wallet did not sign its key for shares"));
     report.line("sealing", "hybrid, for a key that the node's wallet signed");
     return signed;
   }
@@ -133,20 +103,15 @@ final class ShareDelivery {
   /** Returns the node's identity, once the registry and the image have confirmed it. */
   private NodeClient.ReportedIdentity receiver() {
     NodeClient.ReportedIdentity reported = node.status();
+    Wallet wallet = reported.wallet();
     Member member =
         registry
-            .node(reported.wallet())
-            .orElseThrow(
-                () ->
-                    new ToolException(
-                        "the registry does not vouch for "
-                            + reported.wallet()
-                            + " as a node: nothing was sent"));
+            .node(wallet)
+            .orElseThrow(() -> notSent("the registry does not vouch for " + wallet + " as a node"));
     if (!isRegistered(reported.key(), member)) {
-      throw new ToolException(
-          "the node's teePubkey is not the one that the registry has: nothing was sent");
+      throw notSent("the node's teePubkey is not the one that the registry has");
     }
-    report.line("node", reported.wallet() + ", instance " + member.instance().id());
+    report.line("node", wallet + ", instance " + member.instance().id());
     report.line("", "registered at " + Terminal.shown(member.instance().url()));
     report.line("teePubkey", reported.key().hex() + " (as registered)");
     image.show(node, reported);
@@ -191,5 +156,9 @@ final class ShareDelivery {
     }
     return ShareResponse.open(
         answer, key, receiver, ShareOffer.bindingOf(Envelope.parse(envelope)));
+  }
+
+  private static ToolException notSent(String why) {
+    return new ToolException(why + ": nothing was sent");
   }
 }

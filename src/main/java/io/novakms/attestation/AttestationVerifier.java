@@ -46,10 +46,8 @@ public final class AttestationVerifier {
   public Attestation verify(byte[] document) throws AttestationException {
     if (document.length > MAX_BYTES) {
       throw new AttestationException(
-          "an attestation document must have at most "
-              + MAX_BYTES
-              + " bytes, not "
-              + document.length);
+          "an attestation document must have at most %s bytes, not %s"
+              .formatted(MAX_BYTES, document.length));
     }
     CoseSign1 message = CoseSign1.parse(document);
     NitroPayload payload = NitroPayload.parse(message.payload());

@@ -8,6 +8,7 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,18 +105,12 @@ record NitroPayload(Map<?, ?> fields) {
   }
 
   private Optional<Wallet> wallet() throws AttestationException {
-    Optional<byte[]> userData = bytes("user_data");
-    if (userData.isEmpty()) {
-      return Optional.empty();
-    }
     try {
-      return Optional.ofNullable(
-              StrictJson.object(new ByteArrayInputStream(userData.get()))
-                  .path("eth_addr")
-                  .stringValue(null))
-          .map(Wallet::parse);
+      InputStream userData = new ByteArrayInputStream(bytes("user_data").orElse(new byte[0]));
+      return Optional.of(
+          Wallet.parse(StrictJson.object(userData).path("eth_addr").stringValue(null)));
     } catch (KmsException | IllegalArgumentException | IOException e) {
-      // Other software than the Capsule API writes there what it likes.
+      // Other software than the Capsule API writes there what it likes, or nothing.
       return Optional.empty();
     }
   }

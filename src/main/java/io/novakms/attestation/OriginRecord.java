@@ -2,6 +2,7 @@ package io.novakms.attestation;
 
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.Measurement;
@@ -28,11 +29,9 @@ public record OriginRecord(OriginStatement statement, String signature, String d
   /** The field of other messages that has a list of records. */
   private static final String LIST = "origin_records";
 
-  private static final int SIGNATURE_BYTES = 65;
-
   /** Checks the form of the signature and of the document. */
   public OriginRecord {
-    signature = Hex.encodePrefixed(Hex.decode(signature, SIGNATURE_BYTES));
+    signature = Hex.encodePrefixed(Hex.decode(signature, WalletSignature.BYTES));
     if (Base64.getDecoder().decode(document).length > AttestationVerifier.MAX_BYTES) {
       throw new IllegalArgumentException("the attestation document is too long");
     }

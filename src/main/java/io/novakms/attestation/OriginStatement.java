@@ -31,13 +31,8 @@ public record OriginStatement(
 
   /** Returns the text that is signed with EIP-191. */
   public String text() {
-    return String.join(
-        ":",
-        "NovaKMS:SecretOrigin",
-        chainId.toString(),
-        kmsRegistry.address(),
-        hash.toString(),
-        Integer.toString(generation),
-        previous.map(SecretHash::toString).orElse("none"));
+    String before = previous.map(SecretHash::toString).orElse("none");
+    return "NovaKMS:SecretOrigin:%s:%s:%s:%s:%s"
+        .formatted(chainId, kmsRegistry.address(), hash, generation, before);
   }
 }

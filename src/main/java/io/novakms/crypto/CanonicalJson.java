@@ -98,6 +98,6 @@ public final class CanonicalJson {
   }
 
   private static KmsException refused(String why) {
-    return new KmsException(KmsException.Kind.BAD_REQUEST, why);
+    return KmsException.badRequest(why);
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.crypto;
 
+import static org.bouncycastle.util.Arrays.concatenate;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -76,8 +78,7 @@ public final class ChannelCipher {
     if (secret.length != SECRET_BYTES) {
       throw new IllegalArgumentException("the secret must have " + SECRET_BYTES + " bytes");
     }
-    byte[] both =
-        ByteBuffer.allocate(kemSecret.length + SECRET_BYTES).put(kemSecret).put(secret).array();
+    byte[] both = concatenate(kemSecret, secret);
     return new ChannelKey(hkdf.expand(hkdf.extract(salt, both), INFO, ChannelKey.BYTES));
   }
 
@@ -104,9 +105,7 @@ public final class ChannelCipher {
 
   /** Seals the key {@code channel} and {@code details} as a ticket. */
   public byte[] wrap(ChannelKey ticketKey, String context, ChannelKey channel, byte[] details) {
-    ByteBuffer plaintext = ByteBuffer.allocate(ChannelKey.BYTES + details.length);
-    return seal(
-        ticketKey, context, plaintext.put(channel.forHmac().getEncoded()).put(details).array());
+    return seal(ticketKey, context, concatenate(channel.forHmac().getEncoded(), details));
   }
 
   /**
@@ -115,8 +114,9 @@ public final class ChannelCipher {
    * @throws DecryptionException unless {@link #wrap} made it with this key and context
    */
   public Unwrapped unwrap(ChannelKey ticketKey, String context, byte[] ticket) {
-    ByteBuffer plaintext = ByteBuffer.wrap(open(ticketKey, context, ticket));
-    return new Unwrapped(ChannelKey.readFrom(plaintext), plaintext);
+    byte[] key = new byte[ChannelKey.BYTES];
+    ByteBuffer details = ByteBuffer.wrap(open(ticketKey, context, ticket)).get(key);
+    return new Unwrapped(new ChannelKey(key), details);
   }
 
   private SecretKey messageKey(ChannelKey key, byte[] sealed, String context) {

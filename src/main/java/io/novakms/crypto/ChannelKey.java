@@ -1,6 +1,5 @@
 package io.novakms.crypto;
 
-import java.nio.ByteBuffer;
 import javax.crypto.SecretKey;
 
 /** The secret key of a channel (protocol, section 22). Only {@link ChannelCipher} can use it. */
@@ -13,13 +12,6 @@ public final class ChannelKey {
   /** Copies {@code bytes}. */
   ChannelKey(byte[] bytes) {
     this.key = Hkdf.hmacKey(bytes);
-  }
-
-  /** Reads a key from a ticket's plaintext. */
-  static ChannelKey readFrom(ByteBuffer plaintext) {
-    byte[] bytes = new byte[BYTES];
-    plaintext.get(bytes);
-    return new ChannelKey(bytes);
   }
 
   SecretKey forHmac() {

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 
 /**
@@ -161,17 +162,15 @@ public final class KeyDerivation {
   }
 
   private DataKey newDataKey(AppId app) {
-    return from(
-        app,
-        DATA_KEY_PATH,
-        key -> new DataKey(key, () -> previous().map(keys -> keys.dataKey(app))));
+    Supplier<Optional<DataKey>> previous = () -> previous().map(keys -> keys.dataKey(app));
+    return from(app, DATA_KEY_PATH, key -> new DataKey(key, previous));
   }
 
   /** Returns the key that seals the grants of {@code app}. It also opens earlier generations'. */
   public DataKey grantKey(AppId app) {
+    Supplier<Optional<DataKey>> previous = () -> previous().map(keys -> keys.grantKey(app));
     byte[] bytes = hkdf.expand(extract(GRANT_SALT + app), utf8("tokens"), KEY_BYTES);
-    return Wipe.after(
-        bytes, key -> new DataKey(key, () -> previous().map(keys -> keys.grantKey(app))));
+    return Wipe.after(bytes, key -> new DataKey(key, previous));
   }
 
   private Optional<KeyDerivation> previous() {

@@ -122,24 +122,16 @@ public final class Pkcs12Format {
     EncryptedPrivateKeyInfo encrypted =
         EncryptedPrivateKeyInfo.getInstance(
             octets(ASN1TaggedObject.getInstance(tagged).getExplicitBaseObject()));
-    return encryption.passwordEncodings().stream()
-        .map(password -> decrypt(encrypted, password))
-        .filter(Optional::isPresent)
-        .findFirst()
-        .flatMap(key -> key)
-        .orElseThrow(() -> new IOException("the key can't be decrypted"));
-  }
-
-  private static Optional<byte[]> decrypt(EncryptedPrivateKeyInfo encrypted, byte[] password) {
-    byte[] pkcs8 = new byte[0];
-    try {
-      pkcs8 = Pkcs12Encryption.decrypt(encrypted, password);
-      return Optional.of(octets(ASN1Sequence.getInstance(pkcs8).getObjectAt(KEY_FIELD)));
-    } catch (IOException | RuntimeException e) {
-      return Optional.empty();
-    } finally {
-      Arrays.fill(pkcs8, (byte) 0);
+    for (byte[] password : encryption.passwordEncodings()) {
+      try {
+        return Wipe.after(
+            Pkcs12Encryption.decrypt(encrypted, password),
+            pkcs8 -> octets(ASN1Sequence.getInstance(pkcs8).getObjectAt(KEY_FIELD)));
+      } catch (IOException | RuntimeException e) {
+        // The key may have been encrypted under the next encoding.
+      }
     }
+    throw new IOException("the key can't be decrypted");
   }
 
   /** PKCS#8 requires an algorithm, on which the key's bytes do not depend. */

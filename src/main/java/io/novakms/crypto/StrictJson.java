@@ -1,7 +1,6 @@
 package io.novakms.crypto;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -109,6 +108,6 @@ public final class StrictJson {
   }
 
   private static KmsException refused(String why) {
-    return new KmsException(Kind.BAD_REQUEST, "the body can't be read: " + why);
+    return KmsException.badRequest("the body can't be read: " + why);
   }
 }

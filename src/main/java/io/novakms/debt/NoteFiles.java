@@ -2,8 +2,10 @@ package io.novakms.debt;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskWork;
 import io.novakms.disk.FileLane;
 import io.novakms.tee.SealedSecrets;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.tee.TeeException;
 import io.novakms.trust.JournalNote;
 import java.io.IOException;
@@ -16,8 +18,6 @@ import java.util.Optional;
  */
 final class NoteFiles {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
-  private static final String JOURNAL = ".journal";
-  private static final String TRUST = ".trust";
 
   private final SealedSecrets place;
   private final FileLane lane;
@@ -58,7 +58,7 @@ final class NoteFiles {
 
   private Optional<JournalNote> readNote() {
     try {
-      Optional<String> text = lane.besideKeystore(JOURNAL, place::journalNote);
+      Optional<String> text = load(Note.JOURNAL);
       storedText = text.orElse("");
       if (text.isPresent() || !keepsJournal) {
         return text.filter(line -> !line.equals(JournalNote.NONE)).map(JournalNote::parse);
@@ -87,7 +87,7 @@ final class NoteFiles {
         "can't read the .trust file beside the keystore, so this node takes the last settled"
             + " membership from the registry and the other members";
     try {
-      Optional<String> text = lane.besideKeystore(TRUST, place::trustNote);
+      Optional<String> text = load(Note.TRUST);
       Optional<TrustNote> read = text.flatMap(TrustNote::parse);
       if (text.isPresent() && read.isEmpty()) {
         LOG.log(Level.WARNING, problem);
@@ -103,21 +103,11 @@ final class NoteFiles {
   void write(Content next) {
     try {
       if (!next.text().equals(storedText)) {
-        lane.besideKeystore(
-            JOURNAL,
-            () -> {
-              place.keepJournalNote(next.text());
-              return null;
-            });
+        store(Note.JOURNAL, next.text());
         storedText = next.text();
       }
       if (next.supplement().isPresent() && !next.supplement().equals(storedSupplement)) {
-        lane.besideKeystore(
-            TRUST,
-            () -> {
-              place.keepTrustNote(next.supplement().get().text());
-              return null;
-            });
+        store(Note.TRUST, next.supplement().get().text());
         storedSupplement = next.supplement();
       }
       isReported = false;
@@ -129,5 +119,13 @@ final class NoteFiles {
           e);
       isReported = true;
     }
+  }
+
+  private Optional<String> load(Note note) throws IOException {
+    return lane.besideKeystore(note.suffix(), () -> place.note(note));
+  }
+
+  private void store(Note note, String line) throws IOException {
+    lane.besideKeystore(note.suffix(), DiskWork.of(() -> place.keepNote(note, line)));
   }
 }

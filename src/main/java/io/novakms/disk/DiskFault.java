@@ -30,17 +30,14 @@ public final class DiskFault {
 
   /** Returns the system's reason for {@code failure}, without the names of files. */
   public static String reason(IOException failure) {
-    if (failure instanceof AccessDeniedException) {
-      return "Permission denied";
-    }
-    if (failure instanceof NoSuchFileException) {
-      return "No such file or directory";
-    }
-    if (failure instanceof FileAlreadyExistsException) {
-      return "File exists";
-    }
     String reason =
-        failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
+        switch (failure) {
+          case AccessDeniedException _ -> "Permission denied";
+          case NoSuchFileException _ -> "No such file or directory";
+          case FileAlreadyExistsException _ -> "File exists";
+          case FileSystemException named -> named.getReason();
+          default -> failure.getMessage();
+        };
     return reason == null ? "the system gave no reason" : reason;
   }
 
@@ -113,7 +110,8 @@ public final class DiskFault {
   private static String words(Path directory, Path denied) {
     Path found = Files.exists(denied, LinkOption.NOFOLLOW_LINKS) ? denied : directory;
     String what = found.equals(directory) ? "KMS_DATA_DIR" : found.getFileName() + " in it";
-    return words(what, owner(found, "(unknown)"), owner(THIS_PROCESS, userName()));
+    String user = owner(THIS_PROCESS, System.getProperty("user.name", "(unknown)"));
+    return words(what, owner(found, "(unknown)"), user);
   }
 
   /** Why a process of {@code user} may not use {@code what}, and what to do. */
@@ -124,10 +122,6 @@ public final class DiskFault {
             .formatted(user, what)
         : "%s belongs to user %s, and this node runs as user %s: run it as %s, or chown -R %s all"
             .formatted(what, owner, user, owner, user);
-  }
-
-  private static String userName() {
-    return System.getProperty("user.name", "(unknown)");
   }
 
   private static String owner(Path path, String otherwise) {

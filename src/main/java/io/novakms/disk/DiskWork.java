@@ -7,4 +7,19 @@ import java.io.IOException;
 public interface DiskWork<T> {
   /** Does the work, and returns its result. */
   T run() throws IOException;
+
+  /** Work without a result. */
+  @FunctionalInterface
+  interface Action {
+    /** Does the work. */
+    void run() throws IOException;
+  }
+
+  /** Returns the work that does {@code action}. */
+  static DiskWork<Void> of(Action action) {
+    return () -> {
+      action.run();
+      return null;
+    };
+  }
 }

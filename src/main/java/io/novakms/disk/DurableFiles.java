@@ -262,7 +262,7 @@ public final class DurableFiles {
     return result;
   }
 
-  private static void sync(MeasuredDisk.Action sync) throws IOException {
+  private static void sync(DiskWork.Action sync) throws IOException {
     try {
       sync.run();
     } catch (IOException e) {

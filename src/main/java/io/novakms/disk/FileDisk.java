@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,11 +134,7 @@ public final class FileDisk implements Disk {
     // The directory may have been removed under the running node.
     requireDirectory();
     // An unsuitable volume is reported now, and not as a failed disk at the first write.
-    named(
-        () -> {
-          sync();
-          return null;
-        });
+    named(DiskWork.of(this::sync));
     Optional<FileChannel> ofThisProcess = lockFile(name + WITHIN_PROCESS);
     if (ofThisProcess.isEmpty()) {
       return Optional.empty();
@@ -171,8 +166,7 @@ public final class FileDisk implements Disk {
     }
     FileChannel channel = named(() -> FileChannel.open(path, StandardOpenOption.WRITE));
     try {
-      FileLock lock = channel.tryLock();
-      if (lock != null) {
+      if (channel.tryLock() != null) {
         return Optional.of(channel);
       }
     } catch (OverlappingFileLockException e) {

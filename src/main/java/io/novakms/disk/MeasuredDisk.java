@@ -1,5 +1,6 @@
 package io.novakms.disk;
 
+import io.novakms.disk.DiskWork.Action;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -19,12 +20,6 @@ final class MeasuredDisk implements Disk {
 
   /** The open files that were created as drafts, so that messages can follow their new names. */
   private final Map<String, MeasuredFile> created = new ConcurrentHashMap<>();
-
-  /** An operation without a result. */
-  @FunctionalInterface
-  interface Action {
-    void run() throws IOException;
-  }
 
   /** Wraps {@code disk}; {@code beforeChange} may delay or refuse each change of a file. */
   MeasuredDisk(Disk disk, DiskMonitor monitor, Action beforeChange) {
@@ -89,7 +84,7 @@ final class MeasuredDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    measure(DiskOperation.SYNC, DIRECTORY, 0, disk::sync);
+    monitor.measure(DiskOperation.SYNC, DIRECTORY, 0, DiskWork.of(disk::sync));
   }
 
   @Override
@@ -99,19 +94,7 @@ final class MeasuredDisk implements Disk {
 
   private void change(String name, long bytes, Action action) throws IOException {
     beforeChange.run();
-    measure(DiskOperation.WRITE, name, bytes, action);
-  }
-
-  private void measure(DiskOperation kind, String name, long bytes, Action action)
-      throws IOException {
-    monitor.measure(
-        kind,
-        name,
-        bytes,
-        () -> {
-          action.run();
-          return null;
-        });
+    monitor.measure(DiskOperation.WRITE, name, bytes, DiskWork.of(action));
   }
 
   private final class MeasuredFile implements DiskFile {
@@ -150,14 +133,16 @@ final class MeasuredDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      measure(DiskOperation.SYNC, name, unsyncedBytes.getAndSet(0), file::sync);
+      monitor.measure(
+          DiskOperation.SYNC, name, unsyncedBytes.getAndSet(0), DiskWork.of(file::sync));
     }
 
     @Override
     public void close() throws IOException {
       created.remove(name, this);
       // A network file system writes back when a file is closed.
-      measure(DiskOperation.WRITE, name, unsyncedBytes.getAndSet(0), file::close);
+      monitor.measure(
+          DiskOperation.WRITE, name, unsyncedBytes.getAndSet(0), DiskWork.of(file::close));
     }
   }
 }

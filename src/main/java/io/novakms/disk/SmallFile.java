@@ -3,16 +3,12 @@ package io.novakms.disk;
 import java.io.IOException;
 import java.util.Optional;
 
-/** A file of a few bytes on a {@link Disk}: it has one content or the next, whatever happens. */
-public final class SmallFile {
-  private final Disk disk;
-  private final String name;
-
-  /** The file of that name, which need not exist. */
-  public SmallFile(Disk disk, String name) {
-    this.disk = disk;
-    this.name = name;
-  }
+/**
+ * A file of a few bytes on a {@link Disk}: it has one content or the next, whatever happens.
+ *
+ * @param name the name of the file, which need not exist
+ */
+public record SmallFile(Disk disk, String name) {
 
   /** Puts {@code content} in the place of what is there; returns once a crash can't undo it. */
   public void write(byte[] content) throws IOException {

@@ -266,7 +266,7 @@ public final class Handovers {
     return Optional.of(
         finding.verdict() == Verdict.UNKNOWN
             ? new KmsException(Kind.UNAVAILABLE, finding.detail())
-            : new KmsException(Kind.FORBIDDEN, REQUIRED, finding.text(), null));
+            : new KmsException(Kind.FORBIDDEN, REQUIRED, finding.text()));
   }
 
   /** Whether the secret neither goes to a peer with this finding nor is taken from it. */

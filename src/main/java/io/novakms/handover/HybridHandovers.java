@@ -97,7 +97,7 @@ public final class HybridHandovers {
       if (refused.asMap().putIfAbsent(request.wallet(), true) == null) {
         LOG.log(Level.WARNING, message);
       }
-      throw new KmsException(Kind.FORBIDDEN, REQUIRED, message, null);
+      throw new KmsException(Kind.FORBIDDEN, REQUIRED, message);
     }
   }
 
@@ -140,12 +140,7 @@ public final class HybridHandovers {
   }
 
   private String identity() {
-    return String.join(
-        ":",
-        "NovaKMS:Cluster",
-        chainId.get().toString(),
-        chain.appRegistry().address(),
-        chain.kmsRegistry().address(),
-        chain.kmsAppId().toString());
+    return "NovaKMS:Cluster:%s:%s:%s:%s"
+        .formatted(chainId.get(), chain.appRegistry(), chain.kmsRegistry(), chain.kmsAppId());
   }
 }

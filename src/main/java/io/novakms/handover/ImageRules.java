@@ -9,10 +9,8 @@ import java.util.Optional;
  * Decides which proven images take part in a handover. A refused image or a predecessor stays one
  * even if it is also listed or signed.
  */
-final class ImageRules {
+record ImageRules(KmsConfig.PeerAttestation policy) {
   private static final String UNSIGNED = "its wallet did not sign the key of this handover";
-
-  private final KmsConfig.PeerAttestation policy;
 
   /** What the peer wants to be trusted with. */
   enum Trust {
@@ -24,10 +22,6 @@ final class ImageRules {
 
   /** A verdict with its reason, which is empty if there is nothing to add. */
   record Decision(Verdict verdict, String detail) {}
-
-  ImageRules(KmsConfig.PeerAttestation policy) {
-    this.policy = policy;
-  }
 
   /** Returns the refusal that the lists of older images demand, whatever this node runs. */
   Optional<Decision> exclusion(Measurement image, Trust trust) {

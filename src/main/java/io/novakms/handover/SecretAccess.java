@@ -4,13 +4,11 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
+import io.novakms.model.Plural;
 import io.novakms.model.Wallet;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Says in one line who can obtain the master secret under a node's settings. */
@@ -59,22 +57,13 @@ public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody c
   }
 
   private String images() {
-    Set<Measurement> excluded =
-        Stream.concat(policy.older().predecessors().stream(), policy.older().refused().stream())
-            .collect(Collectors.toSet());
+    Set<Measurement> excluded = new HashSet<>(policy.older().predecessors());
+    excluded.addAll(policy.older().refused());
     long listed = policy.images().stream().filter(image -> !excluded.contains(image)).count();
-    List<String> parts = new ArrayList<>(List.of("the running image"));
-    if (listed > 0) {
-      parts.add(listed + (listed == 1 ? " listed image" : " listed images"));
-    }
-    policy
-        .signer()
-        .ifPresent(
-            signer ->
-                parts.add(
-                    "images signed with "
-                        + signer.hex().substring(0, SIGNER_DIGITS)
-                        + (excluded.isEmpty() ? "" : " except " + excluded.size() + " older")));
-    return String.join(", ", parts);
+    String except = excluded.isEmpty() ? "" : " except " + excluded.size() + " older";
+    Optional<String> signer = policy.signer().map(pcr -> pcr.hex().substring(0, SIGNER_DIGITS));
+    return "the running image"
+        + (listed == 0 ? "" : ", " + Plural.of(listed, "listed image"))
+        + signer.map(digits -> ", images signed with " + digits + except).orElse("");
   }
 }

@@ -104,17 +104,11 @@ final class GenerationRule {
     if (members - silent.size() >= (needsAll ? members : new Majority(members).size())) {
       return Optional.empty();
     }
-    return Optional.of(
-        waiting(
-            "a master secret is generated only once "
-                + (needsAll ? "every member (KMS_NEW_SECRET=ask)" : "a majority of the members")
-                + " has said that it holds none. "
-                + silent.size()
-                + " of "
-                + members
-                + " have not, such as "
-                + name(silent.get(0))
-                + ": start them, or remove them from the registry if they are gone for good"));
+    String who = needsAll ? "every member (KMS_NEW_SECRET=ask)" : "a majority of the members";
+    String detail =
+        "a master secret is generated only once %s has said that it holds none. %s of %s have not,"
+            + " such as %s: start them, or remove them from the registry if they are gone for good";
+    return Optional.of(waiting(detail.formatted(who, silent.size(), members, name(silent.get(0)))));
   }
 
   /** Another node has a secret that the chain does not know: it may be about to set the hash. */

@@ -22,8 +22,13 @@ import java.util.function.Predicate;
  * not be: they decide only whether this node makes a secret of its own, and how long it keeps one
  * that it made to itself. Members that can't be asked at all, since their record is unknown, are
  * outside this search: see {@link GenerationRule} and {@link SecondHolder}.
+ *
+ * @param transport asks one peer for its status
+ * @param scheduler waits for the answers
+ * @param budget how long a search may take as a whole
  */
-public final class HolderSearch implements SecretBootstrap.Search {
+public record HolderSearch(PeerTransport transport, Scheduler scheduler, Duration budget)
+    implements SecretBootstrap.Search {
   /**
    * What a search found.
    *
@@ -31,23 +36,6 @@ public final class HolderSearch implements SecretBootstrap.Search {
    * @param answers the statuses that had arrived by then
    */
   record Found(Optional<Peer> holder, Map<Wallet, PeerStatus> answers) {}
-
-  private final PeerTransport transport;
-  private final Scheduler scheduler;
-  private final Duration budget;
-
-  /**
-   * A search.
-   *
-   * @param transport asks one peer for its status
-   * @param scheduler waits for the answers
-   * @param budget how long a search may take as a whole
-   */
-  public HolderSearch(PeerTransport transport, Scheduler scheduler, Duration budget) {
-    this.transport = transport;
-    this.scheduler = scheduler;
-    this.budget = budget;
-  }
 
   @Override
   public Map<Wallet, PeerStatus> statusOf(PeerSet peers) throws InterruptedException {

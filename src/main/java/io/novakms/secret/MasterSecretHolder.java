@@ -39,9 +39,6 @@ public final class MasterSecretHolder {
   private boolean destroyed;
   private volatile boolean precedesHash;
 
-  /** A holder with nothing in it. */
-  public MasterSecretHolder() {}
-
   /** A holder with the secret that the operator gave. */
   public static MasterSecretHolder seeded(MasterSecret seed) {
     MasterSecretHolder holder = new MasterSecretHolder();

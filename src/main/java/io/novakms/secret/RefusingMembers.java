@@ -81,16 +81,11 @@ final class RefusingMembers {
     }
     // A member with the reason awaiting_secret has found that its own secret is not the chain's.
     // Two such members must not wait for each other.
+    Optional<Reason> step =
+        status.details().reason().flatMap(Reason::of).filter(Reason::isStartStep);
     boolean mayHaveIt =
-        status
-            .details()
-            .reason()
-            .flatMap(Reason::of)
-            .filter(Reason::isStartStep)
-            .filter(
-                step ->
-                    step != Reason.AWAITING_SECRET || status.holding() == SecretHolding.VERIFIED)
-            .isPresent();
+        step.isPresent()
+            && (step.get() != Reason.AWAITING_SECRET || status.holding() == SecretHolding.VERIFIED);
     return refusal == UNAVAILABLE && mayHaveIt
         ? Optional.of("accepted the chain's hash")
         : Optional.empty();

@@ -68,12 +68,13 @@ public final class SecretContinuity {
 
   /** Returns the refusal if the chain's hash is that of an earlier generation. */
   Optional<NotYet> refusal(SecretHash onChain) {
-    return history.successorOf(onChain).map(SecretContinuity::rolledBack);
+    return history.generations().successorOf(onChain).map(SecretContinuity::rolledBack);
   }
 
   /** Returns why {@code secret} must not be served although the chain shows its hash. */
   Optional<NotYet> refusal(MasterSecret secret) {
     return history
+        .generations()
         .superseding(secret)
         .map(SecretContinuity::rolledBack)
         .or(() -> unrelated(secret));
@@ -100,7 +101,7 @@ public final class SecretContinuity {
       Optional<MasterSecret> known = history.find(chosen.get());
       return known.isPresent()
           ? offerable(known)
-          : history.successorOf(chosen.get()).map(Served::hash).or(() -> chosen);
+          : history.generations().successorOf(chosen.get()).map(Served::hash).or(() -> chosen);
     }
     Optional<SecretHash> served = history.latest().map(Latest::hash);
     Optional<MasterSecret> held = holder.secret();
@@ -112,7 +113,7 @@ public final class SecretContinuity {
   private Optional<SecretHash> offerable(Optional<MasterSecret> secret) {
     return secret
         .filter(one -> unrelated(one).isEmpty())
-        .map(one -> history.superseding(one).map(Served::hash).orElse(one.hash()));
+        .map(one -> history.generations().superseding(one).map(Served::hash).orElse(one.hash()));
   }
 
   /** Takes note of a check, and returns whether a verified secret will survive a restart. */
@@ -139,37 +140,29 @@ public final class SecretContinuity {
   }
 
   private NotYet wrongOrigin(MasterSecret secret) {
+    String detail =
+        "the chain names a master secret whose generation 0 has the hash %s, and none of its"
+            + " generations matches KMS_SECRET_ORIGIN, which is %s: correct the setting, or see"
+            + " 'An unrelated secret is on the chain' in docs/guide/recover.md";
     return new NotYet(
-        Reason.SECRET_WRONG_ORIGIN,
-        "the chain names a master secret whose generation 0 has the hash "
-            + secret.firstHash()
-            + ", and none of its generations matches KMS_SECRET_ORIGIN, which is "
-            + origin.orElseThrow()
-            + ": correct the setting, or see 'An unrelated secret is on the chain' in"
-            + " docs/guide/recover.md");
+        Reason.SECRET_WRONG_ORIGIN, detail.formatted(secret.firstHash(), origin.orElseThrow()));
   }
 
   private static NotYet needsConsent(MasterSecret secret, String former) {
-    return new NotYet(
-        Reason.SECRET_NEEDS_CONSENT,
-        "the chain names a master secret that is unrelated to "
-            + former
-            + ", which this node served. With it, every key would change and all values would read"
-            + " as absent. To keep the former secret, see 'An unrelated secret is on the chain' in"
-            + " docs/guide/recover.md. To give it up, run 'nova-kms node use-secret "
-            + secret.hash()
-            + "'");
+    String detail =
+        "the chain names a master secret that is unrelated to %s, which this node served. With it,"
+            + " every key would change and all values would read as absent. To keep the former"
+            + " secret, see 'An unrelated secret is on the chain' in docs/guide/recover.md. To"
+            + " give it up, run 'nova-kms node use-secret %s'";
+    return new NotYet(Reason.SECRET_NEEDS_CONSENT, detail.formatted(former, secret.hash()));
   }
 
   private static NotYet rolledBack(Served newer) {
-    return new NotYet(
-        Reason.SECRET_ROLLED_BACK,
+    String detail =
         "the chain shows the hash of a superseded master secret, and this node has served"
-            + " generation "
-            + newer.generation()
-            + " ("
-            + newer.hash()
-            + "). A reorganization may have removed the rotation. Keep the nodes running, and have"
-            + " the owner reset the hash again: they then set the newer one");
+            + " generation %s (%s). A reorganization may have removed the rotation. Keep the nodes"
+            + " running, and have the owner reset the hash again: they then set the newer one";
+    return new NotYet(
+        Reason.SECRET_ROLLED_BACK, detail.formatted(newer.generation(), newer.hash()));
   }
 }

@@ -26,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -77,33 +76,15 @@ public final class SecretFetch {
       int unproven,
       String detail) {}
 
-  /** What came from a peer: a candidate, or why there is none. */
-  private record Answer(
-      Peer peer,
-      MasterSecret candidate,
-      boolean hasAnswered,
-      boolean isNotAllowed,
-      boolean isUnproven,
-      OptionalInt status,
-      String failure) {
-    static Answer without(Peer peer, boolean hasAnswered, String failure) {
-      return new Answer(peer, null, hasAnswered, false, false, OptionalInt.empty(), failure);
+  /** What came from a peer: a candidate, or else the reason why there is none. */
+  private record Answer(Peer peer, MasterSecret candidate, PeerException failure) {
+    boolean hasAnswered() {
+      return ANSWERS.contains(failure.fault()) || failure.isUnproven();
     }
 
     /** The message holds no text of the peer's: see PeerException. */
-    static Answer failed(Peer peer, PeerException why) {
-      return new Answer(
-          peer,
-          null,
-          ANSWERS.contains(why.fault()) || why.isUnproven(),
-          why.isNotAllowed(),
-          why.isUnproven(),
-          why.status(),
-          why.getMessage());
-    }
-
     String example() {
-      return " (peer " + peer.wallet() + ": " + failure + ")";
+      return " (peer " + peer.wallet() + ": " + failure.getMessage() + ")";
     }
   }
 
@@ -139,14 +120,8 @@ public final class SecretFetch {
   Outcome fetch(SecretHash wanted, PeerSet peers) {
     List<Peer> order = new ArrayList<>(peers.peers());
     if (order.isEmpty()) {
-      return new Outcome(
-          Optional.empty(),
-          Set.of(),
-          Map.of(),
-          0,
-          0,
-          0,
-          "there is no peer to fetch the secret from");
+      return new Search(wanted, order)
+          .outcome(Optional.empty(), "there is no peer to fetch the secret from");
     }
     Collections.rotate(order, -(firstPeer % order.size()));
     return new Search(wanted, order).run();
@@ -208,14 +183,7 @@ public final class SecretFetch {
           answered++;
           Optional<Found> found = judge(answer.get());
           if (found.isPresent()) {
-            return new Outcome(
-                found,
-                Set.copyOf(wrong),
-                Map.of(),
-                0,
-                0,
-                0,
-                "fetched from peer " + answer.get().peer().wallet());
+            return outcome(found, "fetched from peer " + answer.get().peer().wallet());
           }
         }
       } catch (InterruptedException e) {
@@ -226,14 +194,12 @@ public final class SecretFetch {
         discardAnswers();
       }
       firstPeer += asked;
+      return outcome(Optional.empty(), summary());
+    }
+
+    private Outcome outcome(Optional<Found> found, String detail) {
       return new Outcome(
-          Optional.empty(),
-          Set.copyOf(wrong),
-          Map.copyOf(refusals),
-          order.size() - learned(),
-          notAllowed,
-          unproven,
-          summary());
+          found, wrong, refusals, order.size() - learned(), notAllowed, unproven, detail);
     }
 
     private void askOne(Peer peer) {
@@ -261,24 +227,28 @@ public final class SecretFetch {
 
     private Answer read(Peer peer, SecretRequest call, JsonNode inner, Throwable failure) {
       if (failure != null) {
-        return Failures.cause(failure) instanceof PeerException known
-            ? Answer.failed(peer, known)
-            : Answer.without(peer, false, "no valid answer");
+        return new Answer(
+            peer,
+            null,
+            Failures.cause(failure) instanceof PeerException known
+                ? known
+                : new PeerException(Fault.UNREACHABLE, "no valid answer"));
       }
       try {
-        return new Answer(peer, call.open(inner), true, false, false, OptionalInt.empty(), "");
+        return new Answer(peer, call.open(inner), null);
       } catch (PeerException e) {
-        return Answer.failed(peer, e);
+        return new Answer(peer, null, e);
       } catch (IllegalArgumentException | DecryptionException e) {
-        return Answer.without(peer, true, "a response that is not a sealed secret");
+        return new Answer(
+            peer, null, new PeerException(Fault.GARBLED, "a response that is not a sealed secret"));
       }
     }
 
     private Optional<Found> judge(Answer answer) {
       if (answer.candidate() == null) {
-        notAllowed += answer.isNotAllowed() ? 1 : 0;
-        unproven += answer.isUnproven() ? 1 : 0;
-        answer.status().ifPresent(status -> refusals.put(answer.peer().wallet(), status));
+        notAllowed += answer.failure().isNotAllowed() ? 1 : 0;
+        unproven += answer.failure().isUnproven() ? 1 : 0;
+        answer.failure().status().ifPresent(status -> refusals.put(answer.peer().wallet(), status));
         (answer.hasAnswered() ? without : unanswered).add(answer);
         return Optional.empty();
       }
@@ -300,7 +270,10 @@ public final class SecretFetch {
       if (!without.isEmpty()) {
         // A refused image explains more than a peer that has no secret itself.
         Answer example =
-            without.stream().filter(Answer::isUnproven).findFirst().orElse(without.get(0));
+            without.stream()
+                .filter(one -> one.failure().isUnproven())
+                .findFirst()
+                .orElse(without.get(0));
         parts.add(without.size() + " answered without the secret" + example.example());
       }
       if (!wrong.isEmpty()) {
@@ -314,7 +287,9 @@ public final class SecretFetch {
         parts.add(silent + " gave no answer in time");
       }
       boolean isRefused =
-          without.stream().anyMatch(answer -> answer.isUnproven() && answer.status().isPresent());
+          without.stream()
+              .map(Answer::failure)
+              .anyMatch(why -> why.isUnproven() && why.status().isPresent());
       return "of "
           + Plural.of(order.size(), "peer")
           + ", "

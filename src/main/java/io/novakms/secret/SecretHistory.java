@@ -6,7 +6,6 @@ import io.novakms.disk.DiskAccessException;
 import io.novakms.disk.FileLane;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;
-import io.novakms.secret.ServedGenerations.Served;
 import io.novakms.tee.SealedSecrets;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -93,22 +92,16 @@ public final class SecretHistory {
     return Optional.ofNullable(latest);
   }
 
+  ServedGenerations generations() {
+    return generations;
+  }
+
   /** Returns the secret with this hash from memory, or else from the secrets file. */
   Optional<MasterSecret> find(SecretHash hash) {
     if (holder.find(hash).isEmpty()) {
       seal.find(hash).ifPresent(holder::loaded);
     }
     return holder.find(hash);
-  }
-
-  /** Returns the served secret that had {@code hash} before a rotation. */
-  Optional<Served> successorOf(SecretHash hash) {
-    return generations.successorOf(hash);
-  }
-
-  /** Returns the served secret that forbids serving or offering {@code secret}. */
-  Optional<Served> superseding(MasterSecret secret) {
-    return generations.superseding(secret);
   }
 
   /** Returns the hash of an earlier secret, or its first digits, if {@code secret} is unrelated. */

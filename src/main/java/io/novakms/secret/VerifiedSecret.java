@@ -5,7 +5,6 @@ import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.SecretHash;
-import java.util.Objects;
 
 /**
  * A master secret whose hash was read from the chain. Only {@link MasterSecretReconciler} makes
@@ -13,15 +12,13 @@ import java.util.Objects;
  */
 public final class VerifiedSecret {
   private final MasterSecret secret;
-  private final SecretHash hash;
   private final SyncMac syncMac;
 
   VerifiedSecret(MasterSecret secret, SecretHash onChain) {
     if (!secret.hash().equals(onChain)) {
       throw new IllegalArgumentException("the secret's hash is not the chain's");
     }
-    this.secret = Objects.requireNonNull(secret);
-    this.hash = onChain;
+    this.secret = secret;
     this.syncMac = secret.keys().syncMac();
   }
 
@@ -41,7 +38,7 @@ public final class VerifiedSecret {
 
   /** The hash that the chain shows. */
   public SecretHash hash() {
-    return hash;
+    return secret.hash();
   }
 
   /** Returns the newest generation's keys, from which the cluster's own keys come. */
@@ -72,6 +69,6 @@ public final class VerifiedSecret {
   /** The hash, which is public; never the secret. */
   @Override
   public String toString() {
-    return "VerifiedSecret[" + hash + "]";
+    return "VerifiedSecret[" + hash() + "]";
   }
 }

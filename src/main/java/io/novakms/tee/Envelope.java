@@ -69,12 +69,10 @@ public record Envelope(TeePublicKey sender, EncryptedPayload sealed, String fiel
   private static Envelope parse(JsonNode json, Function<String, TeePublicKey> key) {
     String field = field(json);
     try {
-      return new Envelope(
-          key.apply(json.path(SENDER).stringValue(null)),
-          new EncryptedPayload(
-              Hex.decode(json.path(NONCE).stringValue(null)),
-              Hex.decode(json.path(field).stringValue(null))),
-          field);
+      TeePublicKey sender = key.apply(json.path(SENDER).stringValue(null));
+      byte[] nonce = Hex.decode(json.path(NONCE).stringValue(null));
+      byte[] ciphertext = Hex.decode(json.path(field).stringValue(null));
+      return new Envelope(sender, new EncryptedPayload(nonce, ciphertext), field);
     } catch (IllegalArgumentException e) {
       throw new KmsException(
           KmsException.Kind.BAD_REQUEST,

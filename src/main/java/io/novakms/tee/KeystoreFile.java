@@ -9,10 +9,9 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStoreException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -50,11 +49,25 @@ public final class KeystoreFile {
    */
   public TeeKeys loadOrCreate() {
     createIfAbsent();
-    try {
-      return load();
-    } catch (IOException e) {
-      throw file.unreachable(e);
+    Map<String, byte[]> keys = file.load();
+    if (!keys.containsKey(WALLET) && !keys.containsKey(ENVELOPE)) {
+      throw file.refused(
+          "it holds other keys, such as a TLS key; KMS_KEYSTORE_FILE must name the file"
+              + " that this node created",
+          null);
     }
+    try {
+      return new TeeKeys(
+          WalletKey.of(bytes(keys, WALLET), providers),
+          new P384(providers).importPkcs8(bytes(keys, ENVELOPE)));
+    } catch (IllegalArgumentException e) {
+      throw file.unreadable(e);
+    }
+  }
+
+  private static byte[] bytes(Map<String, byte[]> keys, String alias) {
+    return Optional.ofNullable(keys.get(alias))
+        .orElseThrow(() -> new IllegalArgumentException("no key named " + alias));
   }
 
   /**
@@ -85,31 +98,6 @@ public final class KeystoreFile {
           file.path());
     }
     return KeyOrigin.NEW_KEY_STORE;
-  }
-
-  private TeeKeys load() throws IOException {
-    Map<String, byte[]> keys = file.load();
-    if (!keys.containsKey(WALLET) && !keys.containsKey(ENVELOPE)) {
-      throw file.refused(
-          "it holds other keys, such as a TLS key; KMS_KEYSTORE_FILE must name the file"
-              + " that this node created",
-          null);
-    }
-    try {
-      return new TeeKeys(
-          WalletKey.of(bytes(keys, WALLET), providers),
-          new P384(providers).importPkcs8(bytes(keys, ENVELOPE)));
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw file.unreadable(e);
-    }
-  }
-
-  private static byte[] bytes(Map<String, byte[]> keys, String alias) throws KeyStoreException {
-    byte[] key = keys.get(alias);
-    if (key == null) {
-      throw new KeyStoreException("no key named " + alias);
-    }
-    return key;
   }
 
   /** Returns whether this call has created the file. */

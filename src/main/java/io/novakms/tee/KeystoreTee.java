@@ -11,7 +11,6 @@ import io.novakms.model.Wallet;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -27,7 +26,7 @@ public final class KeystoreTee implements Tee {
   private final Eip191 eip191;
   private final EnvelopeCipher envelopes;
   private final ReplayGuard guard;
-  private final SecureRandom random;
+  private final CryptoProviders providers;
   private final Optional<SealedSecrets> secrets;
   private final KeyOrigin origin;
 
@@ -46,7 +45,7 @@ public final class KeystoreTee implements Tee {
     this.eip191 = new Eip191(providers);
     this.envelopes = new EnvelopeCipher(providers, keys.envelopeKeys());
     this.guard = new ReplayGuard(providers, REMEMBERED_NONCES);
-    this.random = providers.random();
+    this.providers = providers;
   }
 
   @Override
@@ -81,9 +80,7 @@ public final class KeystoreTee implements Tee {
 
   @Override
   public byte[] random(int length) {
-    byte[] bytes = new byte[length];
-    random.nextBytes(bytes);
-    return bytes;
+    return providers.randomBytes(length);
   }
 
   @Override
@@ -102,8 +99,7 @@ public final class KeystoreTee implements Tee {
       throw new KmsException(KmsException.Kind.BAD_REQUEST, "the envelope is not authentic", e);
     }
     if (!guard.remember(sender, sealed.nonce())) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST, "the nonce of the envelope was used before");
+      throw KmsException.badRequest("the nonce of the envelope was used before");
     }
     return text(plaintext);
   }

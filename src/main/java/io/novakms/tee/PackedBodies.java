@@ -8,7 +8,6 @@ import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -46,12 +45,12 @@ public final class PackedBodies {
   private static final int RECORD_CHARS = 150;
 
   private final Aes256Gcm cipher;
-  private final SecureRandom random;
+  private final CryptoProviders crypto;
 
   /** Creates the packer of a node. */
   public PackedBodies(CryptoProviders crypto) {
     this.cipher = new Aes256Gcm(crypto);
-    this.random = crypto.random();
+    this.crypto = crypto;
   }
 
   /** Returns the envelope that {@code seal} makes of {@code body}, packed if that is worthwhile. */
@@ -64,8 +63,7 @@ public final class PackedBodies {
     if (plaintext.isEmpty()) {
       return seal.apply(body);
     }
-    byte[] key = new byte[Aes256Gcm.KEY_BYTES];
-    random.nextBytes(key);
+    byte[] key = crypto.randomBytes(Aes256Gcm.KEY_BYTES);
     byte[] sealed = cipher.seal(Aes256Gcm.key(key), nonce(), plaintext.get());
     return seal.apply(JsonNodeFactory.instance.objectNode().put(KEY, Hex.encode(key)))
         .put(PACKED, Base64.getEncoder().encodeToString(sealed));

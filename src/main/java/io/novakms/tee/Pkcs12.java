@@ -5,6 +5,7 @@ import io.novakms.crypto.KeyStores;
 import io.novakms.crypto.Pkcs12Format;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.DiskFault;
+import io.novakms.disk.DiskWork;
 import io.novakms.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -70,14 +71,16 @@ final class Pkcs12 {
   }
 
   /**
-   * The keys in it; the caller wipes them.
+   * Returns the keys in it, which the caller wipes.
    *
-   * @throws IOException where the file can't be read
-   * @throws TeeException where it can't be opened; the message says why
+   * @throws TeeException if the file can't be read or opened; the message says why
    */
-  Map<String, byte[]> load() throws IOException {
-    warnWhereOthersMayRead();
-    return remember(Files.readAllBytes(path));
+  Map<String, byte[]> load() {
+    return access(
+        () -> {
+          warnWhereOthersMayRead();
+          return remember(Files.readAllBytes(path));
+        });
   }
 
   private Map<String, byte[]> remember(byte[] content) {
@@ -92,13 +95,9 @@ final class Pkcs12 {
    * @throws TeeException if it is missing, or can't be read or opened
    */
   void verify() {
-    try {
-      byte[] content = Files.readAllBytes(path);
-      if (!Arrays.equals(content, intact)) {
-        wiped(remember(content));
-      }
-    } catch (IOException e) {
-      throw unreachable(e);
+    byte[] content = access(() -> Files.readAllBytes(path));
+    if (!Arrays.equals(content, intact)) {
+      wipe(remember(content));
     }
   }
 
@@ -115,11 +114,7 @@ final class Pkcs12 {
     try {
       verify();
     } catch (TeeException damage) {
-      try {
-        DurableFiles.replace(path, intact);
-      } catch (IOException e) {
-        throw unreachable(e);
-      }
+      change(() -> DurableFiles.replace(path, intact));
       LOG.log(
           System.Logger.Level.WARNING,
           "{0} was missing, unreadable or damaged, and this node has written it again from memory."
@@ -136,7 +131,7 @@ final class Pkcs12 {
    * @throws TeeException if the file can't be written
    */
   void addPassword(Predicate<Set<String>> isOwn) {
-    if (keysWith(new String(password)).map(Pkcs12::wiped).isPresent()) {
+    if (keysWith(new String(password)).map(Pkcs12::wipe).isPresent()) {
       return;
     }
     Optional<Map<String, byte[]>> unprotected =
@@ -170,7 +165,8 @@ final class Pkcs12 {
     }
   }
 
-  private static Map<String, byte[]> wiped(Map<String, byte[]> keys) {
+  /** Overwrites {@code keys}, and returns them. */
+  static Map<String, byte[]> wipe(Map<String, byte[]> keys) {
     keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
     return keys;
   }
@@ -278,11 +274,14 @@ final class Pkcs12 {
   }
 
   /** Creates or replaces the file with {@code keys}, which are wiped. */
-  void write(Map<String, byte[]> keys) throws IOException {
-    DurableFiles.createDirectories(path.getParent());
-    byte[] content = encode(keys);
-    DurableFiles.replace(path, content);
-    intact = content;
+  void write(Map<String, byte[]> keys) {
+    change(
+        () -> {
+          DurableFiles.createDirectories(path.getParent());
+          byte[] content = encode(keys);
+          DurableFiles.replace(path, content);
+          intact = content;
+        });
   }
 
   /** Like {@link #write}, but fails if the file exists. */
@@ -292,31 +291,40 @@ final class Pkcs12 {
   }
 
   /** Deletes the file, if there is one, so that it does not return after a loss of power. */
-  void delete() throws IOException {
+  void delete() {
     intact = null;
-    if (Files.deleteIfExists(path)) {
-      DurableFiles.syncDirectory(path.getParent());
+    if (access(() -> Files.deleteIfExists(path))) {
+      change(() -> DurableFiles.syncDirectory(path.getParent()));
     }
+  }
+
+  private <T> T access(DiskWork<T> work) {
+    try {
+      return work.run();
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
+  private void change(DiskWork.Action action) {
+    access(DiskWork.of(action));
   }
 
   private byte[] encode(Map<String, byte[]> keys) throws IOException {
     try {
       return Pkcs12Format.ofSecretKeys(keys, password);
     } finally {
-      wiped(keys);
+      wipe(keys);
     }
   }
 
   private void warnWhereOthersMayRead() throws IOException {
-    if (hasPosixPermissions() && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(path))) {
+    boolean isPosix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    if (isPosix && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(path))) {
       LOG.log(
           System.Logger.Level.WARNING,
           "Users other than its owner can access the keystore {0}: chmod 600 it.",
           path);
     }
-  }
-
-  private boolean hasPosixPermissions() {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 }

@@ -3,12 +3,10 @@ package io.novakms.tee;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.tee.SealedSecrets.Candidate;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -22,6 +20,8 @@ final class SealedCandidateFile {
   private static final String REMEDY =
       "move it elsewhere, then abort the rotation and prepare it again";
   private static final String FORMAT = "!format-1";
+  private static final String SECRET = "secret-";
+  private static final String STATE = "state-";
 
   private final Pkcs12 file;
 
@@ -36,7 +36,7 @@ final class SealedCandidateFile {
     if (file.isAbsent()) {
       return List.of();
     }
-    Map<String, byte[]> entries = load();
+    Map<String, byte[]> entries = file.load();
     try {
       if (!entries.containsKey(FORMAT)) {
         throw file.refused(
@@ -44,13 +44,13 @@ final class SealedCandidateFile {
       }
       List<Candidate> candidates = new ArrayList<>();
       for (int index = 0; 2 * index + 1 < entries.size(); index++) {
-        candidates.add(candidate(entries.get(secretName(index)), entries.get(stateName(index))));
+        candidates.add(candidate(entries.get(SECRET + index), entries.get(STATE + index)));
       }
       return List.copyOf(candidates);
     } catch (IllegalArgumentException e) {
       throw file.unreadable(e);
     } finally {
-      wipe(entries);
+      Pkcs12.wipe(entries);
     }
   }
 
@@ -66,15 +66,13 @@ final class SealedCandidateFile {
       }
       for (int index = 0; index < candidates.size(); index++) {
         byte[] state = candidates.get(index).state();
-        entries.put(secretName(index), InsecureSecretAccess.bytes(candidates.get(index).secret()));
+        entries.put(SECRET + index, InsecureSecretAccess.bytes(candidates.get(index).secret()));
         // An entry must not be empty, so the state is followed by a zero byte.
-        entries.put(stateName(index), Arrays.copyOf(state, state.length + 1));
+        entries.put(STATE + index, Arrays.copyOf(state, state.length + 1));
       }
       file.write(entries);
-    } catch (IOException e) {
-      throw file.unreachable(e);
     } finally {
-      wipe(entries);
+      Pkcs12.wipe(entries);
     }
   }
 
@@ -88,30 +86,10 @@ final class SealedCandidateFile {
     file.repair();
   }
 
-  private Map<String, byte[]> load() {
-    try {
-      return file.load();
-    } catch (IOException e) {
-      throw file.unreachable(e);
-    }
-  }
-
   private static Candidate candidate(byte[] secret, byte[] state) {
     if (secret == null || state == null) {
       throw new IllegalArgumentException("an entry of a candidate is missing");
     }
     return new Candidate(MasterSecret.of(secret), Arrays.copyOf(state, state.length - 1));
-  }
-
-  private static String secretName(int index) {
-    return String.format(Locale.ROOT, "secret-%d", index);
-  }
-
-  private static String stateName(int index) {
-    return String.format(Locale.ROOT, "state-%d", index);
-  }
-
-  private static void wipe(Map<String, byte[]> entries) {
-    entries.values().forEach(entry -> Arrays.fill(entry, (byte) 0));
   }
 }

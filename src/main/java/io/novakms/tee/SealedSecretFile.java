@@ -3,9 +3,13 @@ package io.novakms.tee;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.model.Hex;
+import io.novakms.disk.DurableFiles;
 import io.novakms.model.SecretHash;
+import io.novakms.tee.SealedSecrets.Note;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -34,6 +38,7 @@ public final class SealedSecretFile implements SealedSecrets {
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.tee");
   private static final String SUFFIX = ".secrets";
+  private static final int MAX_NOTE_BYTES = 1 << 20;
   private static final String REMEDY =
       "restore it from a copy, or move it elsewhere: the node then gets the secret from the others";
 
@@ -47,8 +52,6 @@ public final class SealedSecretFile implements SealedSecrets {
   private final Pkcs12 keystore;
   private final Pkcs12 file;
   private final SealedCandidateFile candidates;
-  private final JournalNoteFile note;
-  private final JournalNoteFile trustNote;
 
   /**
    * The file beside {@code keystore}.
@@ -59,8 +62,6 @@ public final class SealedSecretFile implements SealedSecrets {
     this.keystore = new Pkcs12(keystore, password, "restore it from a copy");
     this.file = new Pkcs12(beside(keystore), password, REMEDY);
     this.candidates = new SealedCandidateFile(keystore, password);
-    this.note = new JournalNoteFile(keystore, ".journal");
-    this.trustNote = new JournalNoteFile(keystore, ".trust");
   }
 
   /** Encrypts the files that have no password so far. See {@link Pkcs12#addPassword}. */
@@ -135,23 +136,23 @@ public final class SealedSecretFile implements SealedSecrets {
   }
 
   @Override
-  public Optional<String> journalNote() throws IOException {
-    return note.read();
+  public Optional<String> note(Note note) throws IOException {
+    if (DurableFiles.isAbsent(pathOf(note))) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(pathOf(note))) {
+      return Optional.of(
+          new String(in.readNBytes(MAX_NOTE_BYTES), StandardCharsets.US_ASCII).strip());
+    }
   }
 
   @Override
-  public void keepJournalNote(String line) throws IOException {
-    note.write(line);
+  public void keepNote(Note note, String line) throws IOException {
+    DurableFiles.replace(pathOf(note), (line + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  @Override
-  public Optional<String> trustNote() throws IOException {
-    return trustNote.read();
-  }
-
-  @Override
-  public void keepTrustNote(String line) throws IOException {
-    trustNote.write(line);
+  private Path pathOf(Note note) {
+    return keystore.path().resolveSibling(keystore.path().getFileName() + note.suffix());
   }
 
   private Optional<MasterSecret> read(
@@ -162,7 +163,7 @@ public final class SealedSecretFile implements SealedSecrets {
     } catch (IllegalArgumentException e) {
       throw file.unreadable(e);
     } finally {
-      wipe(keys);
+      Pkcs12.wipe(keys);
     }
   }
 
@@ -188,8 +189,7 @@ public final class SealedSecretFile implements SealedSecrets {
             null);
       }
       int number = keys.isEmpty() ? 0 : number(keys.lastKey()) + 1;
-      remove(keys, secret.hash());
-      secret.earlierHashes().forEach(earlier -> remove(keys, earlier));
+      secret.hashes().forEach(hash -> remove(keys, hash));
       keys.put(digits(number) + name(secret.hash()), InsecureSecretAccess.bytes(secret));
       List<String> unrotated =
           keys.keySet().stream().filter(key -> !hasGenerations(keys.get(key))).toList();
@@ -206,10 +206,8 @@ public final class SealedSecretFile implements SealedSecrets {
           file.path());
     } catch (IllegalArgumentException e) {
       throw file.unreadable(e);
-    } catch (IOException e) {
-      throw file.unreachable(e);
     } finally {
-      wipe(keys);
+      Pkcs12.wipe(keys);
     }
   }
 
@@ -219,35 +217,31 @@ public final class SealedSecretFile implements SealedSecrets {
   }
 
   private TreeMap<String, byte[]> load() {
-    try {
-      TreeMap<String, byte[]> keys = new TreeMap<>(file.isAbsent() ? Map.of() : file.load());
-      if (!keys.isEmpty() && keys.firstKey().startsWith(FORMAT_NAME)) {
-        String format = keys.pollFirstEntry().getKey().substring(FORMAT_NAME.length());
-        if (!format.equals(Integer.toString(FORMAT))
-            && !format.equals(Integer.toString(FORMAT_WITH_GENERATIONS))) {
-          wipe(keys);
-          throw new TeeException(
-              file.path()
-                  + " was written by a later release: start that one, or move the file elsewhere",
-              null);
-        }
+    TreeMap<String, byte[]> keys = new TreeMap<>(file.isAbsent() ? Map.of() : file.load());
+    if (!keys.isEmpty() && keys.firstKey().startsWith(FORMAT_NAME)) {
+      String format = keys.pollFirstEntry().getKey();
+      if (!format.equals(FORMAT_NAME + FORMAT)
+          && !format.equals(FORMAT_NAME + FORMAT_WITH_GENERATIONS)) {
+        Pkcs12.wipe(keys);
+        throw new TeeException(
+            file.path()
+                + " was written by a later release: start that one, or move the file elsewhere",
+            null);
       }
-      // Release 1.0.0 wrote the numbers with the digits of the default locale, which sort last.
-      for (String name : List.copyOf(keys.keySet())) {
-        Matcher numbered = NUMBERED.matcher(name);
-        if (numbered.matches()) {
-          keys.put(digits(number(name)) + numbered.group(1), keys.remove(name));
-        }
-      }
-      return keys;
-    } catch (IOException e) {
-      throw file.unreachable(e);
     }
+    // Release 1.0.0 wrote the numbers with the digits of the default locale, which sort last.
+    for (String name : List.copyOf(keys.keySet())) {
+      Matcher numbered = NUMBERED.matcher(name);
+      if (numbered.matches()) {
+        keys.put(digits(number(name)) + numbered.group(1), keys.remove(name));
+      }
+    }
+    return keys;
   }
 
   /** Names begin with a number, which tells the order; PKCS#12 has them in lower case. */
   private static String name(SecretHash hash) {
-    return "-" + Hex.encode(hash.bytes());
+    return "-" + hash.hex();
   }
 
   private static String digits(int number) {
@@ -256,9 +250,5 @@ public final class SealedSecretFile implements SealedSecrets {
 
   private static int number(String name) {
     return Integer.parseInt(name.substring(0, name.indexOf('-')));
-  }
-
-  private static void wipe(Map<String, byte[]> keys) {
-    keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
   }
 }

@@ -4,6 +4,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -88,25 +89,26 @@ public interface SealedSecrets {
   default void repair() {}
 
   /**
-   * Returns the text that {@link #keepJournalNote} stored last; empty if there is none.
-   *
-   * @throws IOException if it can't be read
+   * A line about the node's data that is stored with the secrets, where it outlives the journal's
+   * disk. It is not secret.
    */
-  default Optional<String> journalNote() throws IOException {
+  enum Note {
+    /** The note on the node's journal. */
+    JOURNAL,
+    /** A supplement, which releases before 1.6.0 ignore. */
+    TRUST;
+
+    /** Returns what the name of its file adds to that of the keystore. */
+    public String suffix() {
+      return "." + name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Returns the line that {@link #keepNote} stored last; empty if there is none. */
+  default Optional<String> note(Note note) throws IOException {
     return Optional.empty();
   }
 
-  /**
-   * Stores a line about the node's journal with the secrets, where it outlives the journal's disk.
-   * The line is not secret. When this returns, it outlives a loss of power.
-   */
-  default void keepJournalNote(String line) throws IOException {}
-
-  /** Returns the text that {@link #keepTrustNote} stored last; empty if there is none. */
-  default Optional<String> trustNote() throws IOException {
-    return Optional.empty();
-  }
-
-  /** Stores a second line as {@link #keepJournalNote} does. Releases before 1.6.0 ignore it. */
-  default void keepTrustNote(String line) throws IOException {}
+  /** Replaces a note. When this returns, the line outlives a loss of power. */
+  default void keepNote(Note note, String line) throws IOException {}
 }

@@ -4,6 +4,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.disk.DiskWork;
 import io.novakms.disk.FileLane;
 import io.novakms.model.SecretHash;
+import io.novakms.tee.SealedSecrets.Note;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -34,12 +35,7 @@ public final class SecretsOnLane implements SealedSecrets {
 
   @Override
   public void keep(MasterSecret secret) {
-    callUnchecked(
-        ".secrets",
-        () -> {
-          files.keep(secret);
-          return null;
-        });
+    callUnchecked(".secrets", DiskWork.of(() -> files.keep(secret)));
   }
 
   @Override
@@ -54,42 +50,17 @@ public final class SecretsOnLane implements SealedSecrets {
 
   @Override
   public void keepCandidates(List<Candidate> candidates) {
-    callUnchecked(
-        ".candidates.secrets",
-        () -> {
-          files.keepCandidates(candidates);
-          return null;
-        });
+    callUnchecked(".candidates.secrets", DiskWork.of(() -> files.keepCandidates(candidates)));
   }
 
   @Override
-  public Optional<String> journalNote() throws IOException {
-    return call(".journal", files::journalNote);
+  public Optional<String> note(Note note) throws IOException {
+    return call(note.suffix(), () -> files.note(note));
   }
 
   @Override
-  public void keepJournalNote(String line) throws IOException {
-    call(
-        ".journal",
-        () -> {
-          files.keepJournalNote(line);
-          return null;
-        });
-  }
-
-  @Override
-  public Optional<String> trustNote() throws IOException {
-    return call(".trust", files::trustNote);
-  }
-
-  @Override
-  public void keepTrustNote(String line) throws IOException {
-    call(
-        ".trust",
-        () -> {
-          files.keepTrustNote(line);
-          return null;
-        });
+  public void keepNote(Note note, String line) throws IOException {
+    call(note.suffix(), DiskWork.of(() -> files.keepNote(note, line)));
   }
 
   private <T> T callUnchecked(String suffix, DiskWork<T> work) {

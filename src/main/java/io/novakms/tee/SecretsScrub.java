@@ -1,6 +1,7 @@
 package io.novakms.tee;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskWork;
 import io.novakms.disk.FileLane;
 import io.novakms.model.Ticker;
 import java.io.IOException;
@@ -40,12 +41,7 @@ public final class SecretsScrub {
 
   private void scrub() {
     try {
-      lane.besideKeystore(
-          ".secrets",
-          () -> {
-            files.repair();
-            return null;
-          });
+      lane.besideKeystore(".secrets", DiskWork.of(files::repair));
       reported = "";
     } catch (TeeException e) {
       if (!reported.equals(e.getMessage())) {

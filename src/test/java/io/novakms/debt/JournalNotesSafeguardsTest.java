@@ -16,6 +16,7 @@ import io.novakms.quorum.MembershipLog;
 import io.novakms.quorum.Roster;
 import io.novakms.secret.TestSecrets;
 import io.novakms.tee.SealedSecrets;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.testing.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -279,13 +280,15 @@ class JournalNotesSafeguardsTest {
     }
 
     @Override
-    public Optional<String> journalNote() throws IOException {
-      return files.journalNote();
+    public Optional<String> note(Note note) throws IOException {
+      return note == Note.JOURNAL ? files.note(note) : Optional.empty();
     }
 
     @Override
-    public void keepJournalNote(String line) throws IOException {
-      files.keepJournalNote(line);
+    public void keepNote(Note note, String line) throws IOException {
+      if (note == Note.JOURNAL) {
+        files.keepNote(note, line);
+      }
     }
   }
 }

@@ -8,6 +8,7 @@ import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.Roster;
 import io.novakms.tee.SealedSecretFile;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.testing.FrozenCluster;
 import io.novakms.testing.Members;
 import io.novakms.trust.JournalNote;
@@ -39,14 +40,14 @@ class ReleasedNotesTest {
   @ParameterizedTest
   @MethodSource("withNotes")
   void noteNamesTheLostJournal(FrozenCluster frozen) throws IOException {
-    String text = files(frozen, "b", ".journal").journalNote().orElseThrow();
+    String text = files(frozen, "b", ".journal").note(Note.JOURNAL).orElseThrow();
     JournalNote note = JournalNote.parse(text);
 
     assertThat(note.text()).isEqualTo(text).endsWith("present");
     assertThat(note.origin()).contains(frozen.secret(0).hash());
     assertThat(note.reach().orElseThrow().wallet()).isEqualTo(frozen.wallet("b"));
     assertThat(note.reach().orElseThrow().position().generation()).isOne();
-    assertThat(files(frozen, "b-in-debt", ".journal").journalNote().map(JournalNote::parse))
+    assertThat(files(frozen, "b-in-debt", ".journal").note(Note.JOURNAL).map(JournalNote::parse))
         .contains(new JournalNote(note.origin(), note.reach(), true));
   }
 
@@ -54,7 +55,10 @@ class ReleasedNotesTest {
   @MethodSource("withDebts")
   void trustNoteHasTheMembershipAndTheDebt(FrozenCluster frozen) throws IOException {
     TrustNote note =
-        files(frozen, "b-in-debt", ".trust").trustNote().flatMap(TrustNote::parse).orElseThrow();
+        files(frozen, "b-in-debt", ".trust")
+            .note(Note.TRUST)
+            .flatMap(TrustNote::parse)
+            .orElseThrow();
 
     assertThat(note.origin()).isEqualTo(frozen.secret(0).hash());
     assertThat(note.wallet()).isEqualTo(frozen.wallet("b"));

@@ -301,7 +301,7 @@ class NodeFilesTest {
   }
 
   /** Lets the next operation of the disk last exactly {@code limit}. */
-  private void assertStallsAfter(Duration limit, MeasuredDisk.Action action) throws IOException {
+  private void assertStallsAfter(Duration limit, DiskWork.Action action) throws IOException {
     List<Optional<String>> stalls = new ArrayList<>();
     disk.meanwhileAt(
         1,

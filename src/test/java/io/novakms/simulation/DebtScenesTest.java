@@ -7,6 +7,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.disk.SmallFile;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
+import io.novakms.tee.SealedSecrets.Note;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -297,7 +298,7 @@ class DebtScenesTest {
     start(1);
     first.kill();
     if (startedEmpty) {
-      Keystore.of(first).keepJournalNote("1 none");
+      Keystore.of(first).keepNote(Note.JOURNAL, "1 none");
     }
     SimulatedDisk volume = unmount(all).get(first);
     first.kill();
@@ -322,9 +323,9 @@ class DebtScenesTest {
     Keystore files = Keystore.of(first);
     String position = first.node().journal().orElseThrow().position().orElseThrow().toString();
     String accepted =
-        files.journalNote().orElseThrow().replaceAll("\\S+ lost", position + " present");
+        files.note(Note.JOURNAL).orElseThrow().replaceAll("\\S+ lost", position + " present");
 
-    restart(all, node -> files.keepJournalNote(accepted));
+    restart(all, node -> files.keepNote(Note.JOURNAL, accepted));
 
     assertThat(read(first, "other")).isEqualTo(404);
   }

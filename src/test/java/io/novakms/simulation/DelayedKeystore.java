@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.tee.TeeException;
 import java.io.IOException;
 import java.util.List;
@@ -57,28 +58,15 @@ record DelayedKeystore(SealedSecrets files, DiskDelays delays, Process process)
   }
 
   @Override
-  public Optional<String> journalNote() throws IOException {
-    read("journal");
-    return files.journalNote();
+  public Optional<String> note(Note note) throws IOException {
+    read(note.suffix().substring(1));
+    return files.note(note);
   }
 
   @Override
-  public void keepJournalNote(String line) throws IOException {
-    writeDraft("journal");
-    files.keepJournalNote(line);
-    syncDirectory();
-  }
-
-  @Override
-  public Optional<String> trustNote() throws IOException {
-    read("trust");
-    return files.trustNote();
-  }
-
-  @Override
-  public void keepTrustNote(String line) throws IOException {
-    writeDraft("trust");
-    files.keepTrustNote(line);
+  public void keepNote(Note note, String line) throws IOException {
+    writeDraft(note.suffix().substring(1));
+    files.keepNote(note, line);
     syncDirectory();
   }
 

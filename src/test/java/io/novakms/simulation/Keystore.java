@@ -5,6 +5,7 @@ import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.tee.TeeException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -125,23 +126,17 @@ public final class Keystore implements SealedSecrets {
   }
 
   @Override
-  public Optional<String> journalNote() {
-    return note;
+  public Optional<String> note(Note which) {
+    return which == Note.JOURNAL ? note : trustNote;
   }
 
   @Override
-  public void keepJournalNote(String line) {
-    note = Optional.of(line);
-  }
-
-  @Override
-  public Optional<String> trustNote() {
-    return trustNote;
-  }
-
-  @Override
-  public void keepTrustNote(String line) {
-    trustNote = Optional.of(line);
+  public void keepNote(Note which, String line) {
+    if (which == Note.JOURNAL) {
+      note = Optional.of(line);
+    } else {
+      trustNote = Optional.of(line);
+    }
   }
 
   /** Flips a bit in one of the two notes, and returns which. */

@@ -11,6 +11,7 @@ import io.novakms.quorum.ChainPosition;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.quorum.Roster;
 import io.novakms.secret.TestSecrets;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.trust.Directory;
 import io.novakms.trust.JournalNote;
 import io.novakms.trust.TrustEvent;
@@ -56,12 +57,13 @@ class TrustDutiesTest {
     create("accept");
     node.kill();
     node.disk().removeAll();
-    files.keepJournalNote(JournalNote.NONE);
+    files.keepNote(Note.JOURNAL, JournalNote.NONE);
 
     node.start();
     cluster.awaitServing(node);
 
-    assertThat(files.journalNote().flatMap(text -> JournalNote.parse(text).reach())).isPresent();
+    assertThat(files.note(Note.JOURNAL).flatMap(text -> JournalNote.parse(text).reach()))
+        .isPresent();
   }
 
   @ParameterizedTest
@@ -72,22 +74,24 @@ class TrustDutiesTest {
     node.kill();
     ChainPosition block = new ChainPosition(node.clock().instant().getEpochSecond() + seconds, 1);
     Roster noted = new Roster(Set.of(node.wallet(), wallet(2), wallet(3)), block);
-    ObjectNode note = (ObjectNode) new ObjectMapper().readTree(files.trustNote().orElseThrow());
+    ObjectNode note =
+        (ObjectNode) new ObjectMapper().readTree(files.note(Note.TRUST).orElseThrow());
     MembershipJson.write(note, MembershipLog.EMPTY.with(noted));
-    files.keepTrustNote(note.toString());
+    files.keepNote(Note.TRUST, note.toString());
 
     start();
 
     assertThat(node.node().catchUp().memberships().log().active().contains(noted))
         .isEqualTo(isRestored);
-    assertThat(files.trustNote().orElseThrow().contains(wallet(2).address())).isEqualTo(isRestored);
+    assertThat(files.note(Note.TRUST).orElseThrow().contains(wallet(2).address()))
+        .isEqualTo(isRestored);
     assertThat(cluster.isSettled()).isEqualTo(!isRestored);
   }
 
   @Test
   void positionOfTheFormerSecretsJournalIsNotNotedForAnotherSecret() {
     create("accept");
-    Optional<String> before = files.journalNote();
+    Optional<String> before = files.note(Note.JOURNAL);
     FoundJournals.Found own =
         new FoundJournals.Found(node.wallet(), new JournalPosition(7, 0, 1, 0), false);
     FoundJournals found =
@@ -97,7 +101,7 @@ class TrustDutiesTest {
 
     node.node().trustDuties().note();
 
-    assertThat(files.journalNote()).isEqualTo(before);
+    assertThat(files.note(Note.JOURNAL)).isEqualTo(before);
   }
 
   @Test
@@ -105,7 +109,7 @@ class TrustDutiesTest {
     create("ask");
     node.kill();
     node.disk().removeAll();
-    files.keepJournalNote(JournalNote.NONE);
+    files.keepNote(Note.JOURNAL, JournalNote.NONE);
 
     start();
 

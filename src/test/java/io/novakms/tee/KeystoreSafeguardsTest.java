@@ -8,6 +8,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.secret.TestSecrets;
 import io.novakms.tee.SealedSecrets.Candidate;
+import io.novakms.tee.SealedSecrets.Note;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.RotatedSecrets;
 import java.io.IOException;
@@ -49,22 +50,22 @@ class KeystoreSafeguardsTest {
   @Test
   @DisabledOnOs(OS.WINDOWS)
   void linkToAMissingVolumeIsNotAnAbsentNote() throws IOException {
-    assertThat(files().journalNote()).isEmpty();
-    assertThat(files().trustNote()).isEmpty();
+    assertThat(files().note(Note.JOURNAL)).isEmpty();
+    assertThat(files().note(Note.TRUST)).isEmpty();
 
     linkToMissingVolume(".journal", ".trust");
 
-    assertThatIOException().isThrownBy(files()::journalNote);
-    assertThatIOException().isThrownBy(files()::trustNote);
+    assertThatIOException().isThrownBy(() -> files().note(Note.JOURNAL));
+    assertThatIOException().isThrownBy(() -> files().note(Note.TRUST));
   }
 
   @Test
   void notesSurviveARestart() throws IOException {
-    files().keepJournalNote("journal");
-    files().keepTrustNote("trust");
+    files().keepNote(Note.JOURNAL, "journal");
+    files().keepNote(Note.TRUST, "trust");
 
-    assertThat(files().journalNote()).contains("journal");
-    assertThat(files().trustNote()).contains("trust");
+    assertThat(files().note(Note.JOURNAL)).contains("journal");
+    assertThat(files().note(Note.TRUST)).contains("trust");
   }
 
   @Test
@@ -76,8 +77,8 @@ class KeystoreSafeguardsTest {
     try (Recording recording = new Recording()) {
       recording.enable("jdk.FileForce").withoutThreshold();
       recording.start();
-      files().keepJournalNote("journal");
-      files().keepTrustNote("trust");
+      files().keepNote(Note.JOURNAL, "journal");
+      files().keepNote(Note.TRUST, "trust");
       files().keepCandidates(List.of());
       recording.dump(events);
     }

@@ -248,7 +248,8 @@ public final class Custody implements SecretListener {
       CustodyEntry entry = checked(giver, offer);
       SecretHash hash = wanted.hashFor(offer.purpose());
       if (!offer.file().cluster().secretHash().equals(hash)) {
-        throw bad(
+        throw new KmsException(
+            Kind.BAD_REQUEST,
             CustodyFileReader.BAD_FILE,
             "the custody file belongs to another master secret, not to the one whose hash"
                 + " is on the chain; after a rotation, use the file that the rotation created");
@@ -264,7 +265,7 @@ public final class Custody implements SecretListener {
 
   private CustodyEntry checked(TeePublicKey giver, ShareOffer offer) {
     if (Duration.between(offer.at(), clock.instant()).abs().compareTo(settings.offers()) > 0) {
-      throw bad(Kind.BAD_REQUEST.code(), "at_ms is too far from this node's clock");
+      throw KmsException.badRequest("at_ms is too far from this node's clock");
     }
     return offer.entryOf(giver);
   }
@@ -317,9 +318,5 @@ public final class Custody implements SecretListener {
 
   private ShareCollection collection(Purpose purpose) {
     return purpose == Purpose.RECOVER ? recovery : rehearsal;
-  }
-
-  private static KmsException bad(String code, String why) {
-    return new KmsException(Kind.BAD_REQUEST, code, why, null);
   }
 }

@@ -7,6 +7,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.Sha256;
+import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -60,9 +61,7 @@ public record CustodyFile(
   static final String SIGNER = "signer";
   static final String SIGNATURE = "signature";
 
-  private static final int LEAST = 2;
-  private static final int SIGNATURE_BYTES = 65;
-  private static final String NO_SIGNATURE = "00".repeat(SIGNATURE_BYTES);
+  private static final String NO_SIGNATURE = "00".repeat(WalletSignature.BYTES);
   private static final String SIGNED = "NovaKMS:Custody:";
 
   /** Checks all that can be checked without the signer's key, and copies the list. */
@@ -70,9 +69,11 @@ public record CustodyFile(
     entries = List.copyOf(entries);
     encryptedSecret = encryptedSecret.map(CustodyFile::checkedCiphertext);
     createdAt = Instant.ofEpochMilli(createdAt.toEpochMilli());
-    signature = Hex.encodePrefixed(Hex.decode(signature, SIGNATURE_BYTES));
+    signature = Hex.encodePrefixed(Hex.decode(signature, WalletSignature.BYTES));
     require(
-        threshold >= LEAST && threshold <= entries.size() && entries.size() <= MAX_ENTRIES,
+        threshold >= SecretSharing.LEAST_THRESHOLD
+            && threshold <= entries.size()
+            && entries.size() <= MAX_ENTRIES,
         "2 <= threshold <= custodians <= 64");
     for (int i = 0; i < entries.size(); i++) {
       require(entries.get(i).index() == i + 1, "the indices must count from 1");
@@ -168,14 +169,9 @@ public record CustodyFile(
     CustodyFile draft =
         new CustodyFile(
             cluster, threshold, createdAt, entries, encryptedSecret, wallet, NO_SIGNATURE);
+    String signature = signer.sign(draft.signedText());
     return new CustodyFile(
-        cluster,
-        threshold,
-        createdAt,
-        entries,
-        encryptedSecret,
-        wallet,
-        signer.sign(draft.signedText()));
+        cluster, threshold, createdAt, entries, encryptedSecret, wallet, signature);
   }
 
   private ObjectNode unsigned() {

@@ -7,12 +7,12 @@ import io.novakms.crypto.Sealed;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
+import io.novakms.crypto.SecretSharing.Encrypted;
 import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
 import io.novakms.tee.Tee;
 import java.math.BigInteger;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,41 +20,21 @@ import java.util.function.Supplier;
 /**
  * Makes custody files: a new splitting each time, so that shares of two files never fit together.
  * Safe for use by many threads.
+ *
+ * @param settings the custodians and the threshold
+ * @param contracts which contracts this node trusts
+ * @param chainId asks the chain for its id
+ * @param tee signs the file
+ * @param crypto the libraries
+ * @param clock dates the file
  */
-public final class CustodyFileMaker {
-  private final KmsConfig.Custody settings;
-  private final KmsConfig.Chain contracts;
-  private final Supplier<BigInteger> chainId;
-  private final Tee tee;
-  private final Clock clock;
-  private final SecretSharing sharing;
-  private final SecretSealing sealing;
-
-  /**
-   * A maker.
-   *
-   * @param settings the custodians and the threshold
-   * @param contracts which contracts this node trusts
-   * @param chainId asks the chain for its id
-   * @param tee signs the file
-   * @param crypto the libraries
-   * @param clock dates the file
-   */
-  public CustodyFileMaker(
-      KmsConfig.Custody settings,
-      KmsConfig.Chain contracts,
-      Supplier<BigInteger> chainId,
-      Tee tee,
-      CryptoProviders crypto,
-      Clock clock) {
-    this.settings = settings;
-    this.contracts = contracts;
-    this.chainId = chainId;
-    this.tee = tee;
-    this.clock = clock;
-    this.sharing = new SecretSharing(crypto);
-    this.sealing = new SecretSealing(crypto);
-  }
+public record CustodyFileMaker(
+    KmsConfig.Custody settings,
+    KmsConfig.Chain contracts,
+    Supplier<BigInteger> chainId,
+    Tee tee,
+    CryptoProviders crypto,
+    Clock clock) {
 
   /**
    * A new file of {@code secret}; its shares are nowhere else once it is made.
@@ -71,41 +51,29 @@ public final class CustodyFileMaker {
             contracts.appRegistry(),
             contracts.kmsRegistry(),
             secret.hash());
+    int threshold = settings.threshold();
     int count = settings.custodians().size();
-    if (secret.generation() == 0) {
-      return signed(cluster, sharing.split(secret, settings.threshold(), count), Optional.empty());
-    }
-    SecretSharing.Encrypted split = sharing.encryptAndSplit(secret, settings.threshold(), count);
-    return signed(cluster, split.shares(), Optional.of(Hex.encode(split.ciphertext())));
-  }
-
-  private CustodyFile signed(
-      ClusterIdentity cluster, List<SecretShare> shares, Optional<String> encryptedSecret) {
-    return CustodyFile.signed(
-        cluster,
-        settings.threshold(),
-        clock.instant(),
-        entries(cluster, shares),
-        encryptedSecret,
-        tee);
-  }
-
-  private List<CustodyEntry> entries(ClusterIdentity cluster, List<SecretShare> shares) {
-    List<Custodian> custodians = settings.custodians();
+    SecretSharing sharing = new SecretSharing(crypto);
+    Optional<Encrypted> rotated =
+        secret.generation() == 0
+            ? Optional.empty()
+            : Optional.of(sharing.encryptAndSplit(secret, threshold, count));
+    List<SecretShare> shares =
+        rotated.map(Encrypted::shares).orElseGet(() -> sharing.split(secret, threshold, count));
     try {
-      List<CustodyEntry> entries = new ArrayList<>();
-      for (int i = 0; i < custodians.size(); i++) {
-        entries.add(entry(cluster, custodians.get(i), shares.get(i)));
-      }
-      return entries;
+      List<CustodyEntry> entries = shares.stream().map(share -> entry(cluster, share)).toList();
+      Optional<String> ciphertext = rotated.map(Encrypted::ciphertext).map(Hex::encode);
+      return CustodyFile.signed(cluster, threshold, clock.instant(), entries, ciphertext, tee);
     } finally {
       shares.forEach(SecretShare::destroy);
     }
   }
 
-  private CustodyEntry entry(ClusterIdentity cluster, Custodian custodian, SecretShare share) {
-    String name = custodian.name();
+  private CustodyEntry entry(ClusterIdentity cluster, SecretShare share) {
     int index = share.index();
+    Custodian custodian = settings.custodians().get(index - 1);
+    String name = custodian.name();
+    SecretSealing sealing = new SecretSealing(crypto);
     Sealed sealed =
         custodian.hybridKey().isPresent()
             ? sealing.seal(

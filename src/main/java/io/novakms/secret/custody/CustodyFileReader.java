@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -108,7 +107,7 @@ public final class CustodyFileReader {
           ClusterIdentity.parse(json.path(CustodyFile.CLUSTER)),
           json.path(CustodyFile.THRESHOLD).intValue(0),
           Instant.ofEpochMilli(json.path(CustodyFile.CREATED_AT).longValue(0)),
-          StreamSupport.stream(custodians.spliterator(), false).map(CustodyEntry::parse).toList(),
+          custodians.valueStream().map(CustodyEntry::parse).toList(),
           isRotated
               ? Optional.of(json.path(CustodyFile.ENCRYPTED_SECRET).asString(""))
               : Optional.empty(),
@@ -136,6 +135,6 @@ public final class CustodyFileReader {
   }
 
   private static KmsException bad(String why) {
-    return new KmsException(Kind.BAD_REQUEST, BAD_FILE, "the custody file: " + why, null);
+    return new KmsException(Kind.BAD_REQUEST, BAD_FILE, "the custody file: " + why);
   }
 }

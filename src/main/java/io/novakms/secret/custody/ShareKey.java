@@ -61,8 +61,7 @@ public final class ShareKey {
           Kind.BAD_REQUEST,
           CHANGED,
           "the share was not sealed for this node's current key. The node has probably restarted:"
-              + " give the share again",
-          null);
+              + " give the share again");
     }
   }
 

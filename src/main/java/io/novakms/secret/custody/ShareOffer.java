@@ -37,7 +37,6 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
   static final String INDEX = "index";
   static final String HYBRID_SHARE = "hybrid_share";
   static final String AT = "at_ms";
-  private static final int MAX_INDEX = 255;
 
   /** Checks that all is there. */
   public ShareOffer {
@@ -92,8 +91,8 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
 
   private static SecretShare share(JsonNode json, ShareKey key, CustodyFile file, Purpose purpose) {
     int index = json.path(INDEX).isInt() ? json.path(INDEX).intValue(0) : 0;
-    if (index < 1 || index > MAX_INDEX) {
-      throw malformed(INDEX, "1 to " + MAX_INDEX);
+    if (index < 1 || index > SecretShare.MAX_INDEX) {
+      throw malformed(INDEX, "1 to " + SecretShare.MAX_INDEX);
     }
     try {
       return key.open(HybridBox.parse(json.path(HYBRID_SHARE)), file, index, purpose);
@@ -104,7 +103,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
   }
 
   private static KmsException malformed(String field, String needed) {
-    return new KmsException(Kind.BAD_REQUEST, "an offered share needs " + field + ": " + needed);
+    return KmsException.badRequest("an offered share needs " + field + ": " + needed);
   }
 
   /**
@@ -126,8 +125,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
           Custody.WRONG_SHARE,
           "the share of "
               + entry.custodian().name()
-              + " is not the one that the custody file commits to: it does not count",
-          null);
+              + " is not the one that the custody file commits to: it does not count");
     }
     return entry;
   }

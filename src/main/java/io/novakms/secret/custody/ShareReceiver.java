@@ -45,13 +45,8 @@ public record ShareReceiver(Wallet wallet, HybridPublicKey key, String signature
 
   /** Returns HPKE's info for one share that the node {@code wallet} is given. */
   static byte[] info(Wallet wallet, CustodyFile file, int index, Purpose purpose) {
-    return String.join(
-            ":",
-            "NovaKMS:GivenShare:1",
-            wallet.address(),
-            file.digest(),
-            Integer.toString(index),
-            purpose.word())
+    return "NovaKMS:GivenShare:1:%s:%s:%s:%s"
+        .formatted(wallet.address(), file.digest(), index, purpose.word())
         .getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.secret.custody;
 
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import java.util.Arrays;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -54,17 +53,13 @@ public record ShareVerdict(Result result, String custodian, int given, int neede
    * @throws KmsException UNAVAILABLE where it is none
    */
   public static ShareVerdict parse(JsonNode json) {
-    return Arrays.stream(Result.values())
-        .filter(result -> result.word().equals(json.path("result").stringValue(null)))
-        .findFirst()
-        .map(
-            result ->
-                new ShareVerdict(
-                    result,
-                    json.path("custodian").asString(""),
-                    json.path("given").asInt(0),
-                    json.path("needed").asInt(0)))
-        .orElseThrow(
-            () -> new KmsException(Kind.UNAVAILABLE, "the node's answer can't be understood"));
+    for (Result result : Result.values()) {
+      if (result.word().equals(json.path("result").stringValue(null))) {
+        String custodian = json.path("custodian").asString("");
+        return new ShareVerdict(
+            result, custodian, json.path("given").asInt(0), json.path("needed").asInt(0));
+      }
+    }
+    throw new KmsException(Kind.UNAVAILABLE, "the node's answer can't be understood");
   }
 }

@@ -64,8 +64,7 @@ final class WantedSecret {
           Custody.NOT_WANTED,
           purpose == Purpose.RECOVER
               ? "this node has the master secret: a share can only be rehearsed here"
-              : "this node lacks the master secret: a share can't be rehearsed here",
-          null);
+              : "this node lacks the master secret: a share can't be rehearsed here");
     }
     return now.hash();
   }

@@ -2,7 +2,6 @@ package io.novakms.secret.rotation;
 
 import static java.util.stream.Collectors.joining;
 
-import io.novakms.message.HybridStanding;
 import io.novakms.message.RotationResponse;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -10,7 +9,6 @@ import io.novakms.secret.rotation.MemberPoll.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -33,14 +31,11 @@ record Exposures(List<Reply> replies, List<String> formerKeys) {
   }
 
   private Stream<String> lenientMembers() {
-    return replies.stream()
-        .filter(reply -> standing(reply).filter(is -> !is.isRequired()).isPresent())
-        .map(
-            reply ->
-                MemberPoll.about(
-                    reply.wallet(),
-                    "would give the new generation to native nodes under P-384 alone: set"
-                        + " KMS_POST_QUANTUM=require"));
+    return MemberPoll.aboutEach(
+        replies,
+        response -> response.hybrid().filter(is -> !is.isRequired()).isPresent(),
+        "would give the new generation to native nodes under P-384 alone: set"
+            + " KMS_POST_QUANTUM=require");
   }
 
   private Stream<String> custodians() {
@@ -56,22 +51,19 @@ record Exposures(List<Reply> replies, List<String> formerKeys) {
   private Stream<String> apps() {
     Map<AppId, SortedSet<Wallet>> callers = new LinkedHashMap<>();
     replies.stream()
-        .flatMap(reply -> standing(reply).stream())
+        .flatMap(reply -> reply.response().flatMap(RotationResponse::hybrid).stream())
         .flatMap(standing -> standing.envelopeCallers().entrySet().stream())
         .forEach(
             app ->
-                callers
-                    .computeIfAbsent(app.getKey(), first -> new TreeSet<>())
-                    .addAll(app.getValue()));
-    return callers.entrySet().stream()
-        .map(
-            app ->
-                "app "
-                    + app.getKey()
-                    + " has recently called without a channel"
-                    + from(app.getValue())
-                    + ", which exposes its keys and values: upgrade its clients, and set"
-                    + " NOVA_KMS_CLIENT_POST_QUANTUM=require");
+                callers.computeIfAbsent(app.getKey(), _ -> new TreeSet<>()).addAll(app.getValue()));
+    return callers.entrySet().stream().map(app -> exposure(app.getKey(), app.getValue()));
+  }
+
+  private static String exposure(AppId app, SortedSet<Wallet> wallets) {
+    String sentence =
+        "app %s has recently called without a channel%s, which exposes its keys and values:"
+            + " upgrade its clients, and set NOVA_KMS_CLIENT_POST_QUANTUM=require";
+    return sentence.formatted(app, from(wallets));
   }
 
   private static String from(SortedSet<Wallet> wallets) {
@@ -84,9 +76,5 @@ record Exposures(List<Reply> replies, List<String> formerKeys) {
             .map(Wallet::toString)
             .collect(joining(", ", " from ", ""))
         + (more > 0 ? " and " + more + " more" : "");
-  }
-
-  private static Optional<HybridStanding> standing(Reply reply) {
-    return reply.response().flatMap(RotationResponse::hybrid);
   }
 }

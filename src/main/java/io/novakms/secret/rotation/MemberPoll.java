@@ -23,18 +23,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Sends one step of a rotation to all members at once, including this node. Thread-safe. */
-public final class MemberPoll {
+/**
+ * Sends one step of a rotation to all members at once, including this node. Thread-safe.
+ *
+ * @param isExcluded says whether this node would refuse an image the candidate
+ * @param requestTime the time limit of one request between nodes
+ */
+public record MemberPoll(
+    RotationMember self,
+    PeerTransport transport,
+    Predicate<Measurement> isExcluded,
+    Scheduler scheduler,
+    Ticker ticker,
+    Duration requestTime) {
   /** A member that is asked to hold a candidate makes requests of its own before it answers. */
   private static final int REQUESTS_PER_STEP = 3;
-
-  private final RotationMember self;
-  private final PeerTransport transport;
-  private final Predicate<Measurement> isExcluded;
-  private final Scheduler scheduler;
-  private final Ticker ticker;
-  private final Duration time;
 
   /**
    * One member's reply.
@@ -53,29 +58,20 @@ public final class MemberPoll {
     }
   }
 
-  /**
-   * Creates a poll.
-   *
-   * @param isExcluded says whether this node would refuse an image the candidate
-   * @param requestTime the time limit of one request between nodes
-   */
-  public MemberPoll(
-      RotationMember self,
-      PeerTransport transport,
-      Predicate<Measurement> isExcluded,
-      Scheduler scheduler,
-      Ticker ticker,
-      Duration requestTime) {
-    this.self = self;
-    this.transport = transport;
-    this.isExcluded = isExcluded;
-    this.scheduler = scheduler;
-    this.ticker = ticker;
-    this.time = requestTime.multipliedBy(REQUESTS_PER_STEP);
-  }
-
   static String about(Wallet member, String predicate) {
     return "member " + member + " " + predicate;
+  }
+
+  /** Returns the sentence {@link #about} each member whose response passes {@code test}. */
+  static Stream<String> aboutEach(
+      List<Reply> replies, Predicate<RotationResponse> test, String predicate) {
+    return replies.stream()
+        .filter(reply -> reply.response().filter(test).isPresent())
+        .map(reply -> about(reply.wallet(), predicate));
+  }
+
+  private Duration stepTime() {
+    return requestTime.multipliedBy(REQUESTS_PER_STEP);
   }
 
   /** Returns a reply for every member of {@code view}, this node's first. */
@@ -83,7 +79,7 @@ public final class MemberPoll {
     VerifiedSecret secret = view.secret();
     List<Reply> replies = new ArrayList<>();
     replies.add(Reply.of(view.self(), self.answer(secret, view.self(), request)));
-    long end = ticker.nanos() + time.toNanos();
+    long end = ticker.nanos() + stepTime().toNanos();
     Map<Wallet, CompletableFuture<Reply>> calls = new LinkedHashMap<>();
     view.peers().peers().forEach(peer -> calls.put(peer.wallet(), ask(peer, request, secret)));
     for (Map.Entry<Wallet, CompletableFuture<Reply>> call : calls.entrySet()) {
@@ -105,7 +101,7 @@ public final class MemberPoll {
             status ->
                 transport.kind(peer) != PeerKind.NATIVE
                     ? transport
-                        .sync(peer, request.toJson(), Optional.of(secret.syncMac()), time)
+                        .sync(peer, request.toJson(), Optional.of(secret.syncMac()), stepTime())
                         .thenApply(
                             answer -> reply(peer, status, request, RotationResponse.of(answer)))
                     : CompletableFuture.completedFuture(

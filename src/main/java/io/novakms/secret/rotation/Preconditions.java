@@ -4,7 +4,6 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.message.CandidateState;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
-import io.novakms.message.RotationResponse;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.registry.InstanceStatus;
@@ -108,22 +107,19 @@ record Preconditions(
   /** Each member publishes a custody file of the new secret for its own custodians. */
   private Stream<String> otherCustodians() {
     String mine = replies.get(0).response().orElseThrow().custodians();
-    return replies.stream()
-        .filter(reply -> reply.response().filter(is -> !is.custodians().equals(mine)).isPresent())
-        .map(
-            reply ->
-                MemberPoll.about(
-                    reply.wallet(),
-                    "has other custodians than this node: give all members the same"
-                        + " KMS_CUSTODIANS and threshold"));
+    return MemberPoll.aboutEach(
+        replies,
+        is -> !is.custodians().equals(mine),
+        "has other custodians than this node: give all members the same KMS_CUSTODIANS and"
+            + " threshold");
   }
 
   private Stream<String> otherCandidates() {
     Optional<SecretHash> mine = own.map(Candidate::hash);
-    return replies.stream()
-        .filter(member -> member.response().flatMap(RotationResponse::candidate).isPresent())
-        .filter(member -> !member.response().get().candidate().equals(mine))
-        .map(member -> MemberPoll.about(member.wallet(), RotationRefusal.OTHER_CANDIDATE.advice()));
+    return MemberPoll.aboutEach(
+        replies,
+        is -> is.candidate().isPresent() && !is.candidate().equals(mine),
+        RotationRefusal.OTHER_CANDIDATE.advice());
   }
 
   private Stream<String> newMembers() {
@@ -139,12 +135,9 @@ record Preconditions(
     if (own.isEmpty()) {
       return Stream.of("this node has no prepared rotation: prepare one first");
     }
-    return replies.stream()
-        .filter(member -> member.response().isPresent())
-        .filter(member -> own.get().recipients().contains(member.wallet()))
-        .filter(member -> member.response().get().state().orElse(null) != CandidateState.PREPARED)
-        .map(
-            member ->
-                MemberPoll.about(member.wallet(), "has not prepared the rotation: prepare again"));
+    return MemberPoll.aboutEach(
+        replies.stream().filter(reply -> own.get().recipients().contains(reply.wallet())).toList(),
+        is -> is.state().orElse(null) != CandidateState.PREPARED,
+        "has not prepared the rotation: prepare again");
   }
 }

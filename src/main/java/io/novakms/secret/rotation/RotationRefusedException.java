@@ -12,7 +12,7 @@ public final class RotationRefusedException extends KmsException {
 
   /** Creates a refusal for at least one problem. */
   public RotationRefusedException(List<String> problems) {
-    super(Kind.CONFLICT, CODE, String.join("; ", problems), null);
+    super(Kind.CONFLICT, CODE, String.join("; ", problems));
   }
 
   RotationRefusedException(String problem) {
