@@ -77,10 +77,10 @@ public record AppRestore(
   /** Rejects app 0 and a malformed name with BAD_REQUEST. */
   public AppRestore {
     if (app.equals(AppId.CLUSTER)) {
-      throw invalid("app 0 holds the cluster's budgets, and cannot be copied");
+      throw KmsException.badRequest("app 0 holds the cluster's budgets, and cannot be copied");
     }
     if (!NAME.matcher(name).matches()) {
-      throw invalid(
+      throw KmsException.badRequest(
           "the name of the copies must have 1 to 64 of the characters A-Z, a-z, 0-9, '_', '.' and"
               + " '-', and must not begin with '.' or '-'");
     }
@@ -89,12 +89,9 @@ public record AppRestore(
   /** Parses a request; throws BAD_REQUEST if {@code app} is not an id. */
   public static AppRestore of(
       String app, String name, String prefix, boolean isDryRun, boolean includesErased) {
-    try {
-      return new AppRestore(
-          AppId.parse(TypedText.unquoted(app)), name, prefix, isDryRun, includesErased);
-    } catch (IllegalArgumentException e) {
-      throw invalid("app must be an app's id in the registry, such as 2");
-    }
+    String requirement = "app must be an app's id in the registry, such as 2";
+    AppId id = KmsException.parse(() -> AppId.parse(TypedText.unquoted(app)), requirement);
+    return new AppRestore(id, name, prefix, isDryRun, includesErased);
   }
 
   /** Returns how to read the backup. Copies that are in it are not copied again. */
@@ -110,10 +107,6 @@ public record AppRestore(
 
   String target() {
     return ROOT + name + "/";
-  }
-
-  private static KmsException invalid(String why) {
-    return new KmsException(KmsException.Kind.BAD_REQUEST, why);
   }
 
   @Override

@@ -90,7 +90,7 @@ record Parameter<T>(String name, String description, Type<T> type, boolean isOpt
     return (isOptional && !request.has(field)
             ? type.blank()
             : Optional.of(request.path(field)).map(type.ofJson()))
-        .orElseThrow(() -> new KmsException(KmsException.Kind.BAD_REQUEST, requirement(field)));
+        .orElseThrow(() -> KmsException.badRequest(requirement(field)));
   }
 
   /** Returns {@code argument}, which is null or of this parameter's type, as a value. */
