@@ -16,7 +16,7 @@ import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.snapshot.PullReport;
 import io.novakms.sync.snapshot.SnapshotOnDemand;
-import io.novakms.usage.UseHandover;
+import io.novakms.usage.OwnRun;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
@@ -51,7 +51,7 @@ public final class Maintenance {
   private final DeltaPush push;
   private final WriteConcern concern;
   private final SnapshotOnDemand snapshots;
-  private final UseHandover keyUse;
+  private final OwnRun keyUse;
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final AtomicReference<Drain> latestDrain = new AtomicReference<>();
@@ -81,7 +81,7 @@ public final class Maintenance {
       DeltaPush push,
       WriteConcern concern,
       SnapshotOnDemand snapshots,
-      UseHandover keyUse,
+      OwnRun keyUse,
       Scheduler scheduler,
       Ticker ticker) {
     this.gate = gate;

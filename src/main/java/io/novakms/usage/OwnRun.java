@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
  * notes. The process therefore stores a {@linkplain Run marker} before it serves, and deletes it
  * only when it has stopped serving and a majority holds its notes. Thread-safe.
  */
-public final class OwnRun implements UseHandover {
+public final class OwnRun {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
 
   /** After this time the node serves without a durable marker, because keys must keep working. */
@@ -89,7 +89,12 @@ public final class OwnRun implements UseHandover {
         });
   }
 
-  @Override
+  /**
+   * Writes the remaining notes, and records that none is missing if that succeeds within {@code
+   * time}. The writes go on afterwards, so a later call may succeed without waiting. Never fails.
+   *
+   * @param isIdle whether the node admits no app and has no request under way; must not wait
+   */
   public void handOver(BooleanSupplier isIdle, Duration time) {
     latestSecret.ifPresent(secret -> attempt(() -> handOver(secret, isIdle, time)));
   }
@@ -119,7 +124,7 @@ public final class OwnRun implements UseHandover {
     return parts.push().notReplicated(WriteConcern.MAJORITY, parts.writer().writtenUpTo()) == 0;
   }
 
-  @Override
+  /** Records that the node serves again, and then runs {@code admitApps}. */
   public void resume(Runnable admitApps) {
     synchronized (this) {
       resuming++;

@@ -62,7 +62,8 @@ public final class UseWriter {
       notes.forgetWritten();
       long now = ticker.nanos();
       pausedUntil.values().removeIf(end -> end - now <= 0);
-      start(secret, notes.unwritten().stream().filter(app -> !isPaused(app)).toList());
+      start(
+          secret, notes.unwritten().stream().filter(app -> !pausedUntil.containsKey(app)).toList());
       isLatestPassWhole = false;
     }
   }
@@ -84,10 +85,6 @@ public final class UseWriter {
   /** Returns a position of this node's changes that includes every written note. */
   long writtenUpTo() {
     return writtenUpTo.get();
-  }
-
-  private boolean isPaused(AppId app) {
-    return pausedUntil.containsKey(app);
   }
 
   private void start(VerifiedSecret secret, List<AppId> apps) {

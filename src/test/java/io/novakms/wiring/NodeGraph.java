@@ -48,7 +48,7 @@ import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.repair.Repair;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.Tee;
-import io.novakms.usage.UseHandover;
+import io.novakms.usage.OwnRun;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Function;
@@ -264,7 +264,7 @@ public final class NodeGraph implements AutoCloseable {
     return bean(Heartbeat.class);
   }
 
-  public UseHandover keyUse() {
+  public OwnRun keyUse() {
     return bean(UsageGraph.class).run;
   }
 

@@ -71,22 +71,19 @@ final class GuardSteps {
     try {
       return work.get();
     } catch (KmsException e) {
-      throw counted(step, e);
+      step.refusal(e).ifPresent(refusal -> parts.metrics().refusals().count(kind, refusal));
+      throw e;
     }
   }
 
   /** Runs {@code check}, and counts its refusal as one of {@code step}. */
   void check(GuardStep step, Runnable check) {
-    try {
-      check.run();
-    } catch (KmsException e) {
-      throw counted(step, e);
-    }
-  }
-
-  private KmsException counted(GuardStep step, KmsException error) {
-    step.refusal(error).ifPresent(refusal -> parts.metrics().refusals().count(kind, refusal));
-    return error;
+    get(
+        step,
+        () -> {
+          check.run();
+          return null;
+        });
   }
 
   /** Rejects a body that is declared as something other than JSON, if the route reads one. */

@@ -51,7 +51,6 @@ public class RequestGuard {
   private final Gate gate;
   private final CallerPolicies callers;
   private final GuardParts parts;
-  private final AppLoads loads;
 
   /** Returns the plaintext of the response to an admitted request. */
   private interface Route extends BiFunction<Known, AuthenticatedRequest, JsonNode> {}
@@ -73,7 +72,6 @@ public class RequestGuard {
     this.callers = callers;
     this.parts =
         new GuardParts(authentication, envelopes, bindings, channels, signer, nonces, log, metrics);
-    this.loads = metrics.appLoads();
   }
 
   /** What a route does for a caller that acts for an app. */
@@ -137,6 +135,7 @@ public class RequestGuard {
 
   /** Answers, and counts the response as load of the caller's app, unless it opens a channel. */
   private Response metered(GuardSteps steps, AcceptedForms accepted, Route route) {
+    AppLoads loads = parts.metrics().appLoads();
     try {
       Response response = answer(steps, route);
       if (accepted != AcceptedForms.OPENING || response.getStatus() != HttpServletResponse.SC_OK) {
