@@ -63,13 +63,14 @@ public record AddressBlock(InetAddress network, int prefix) {
    * @throws IllegalArgumentException where {@code literal} is null or anything else, such as a name
    */
   public static InetAddress parseAddress(String literal) {
-    if (literal != null && literal.length() <= LONGEST_LITERAL) {
+    // The form comes first, because the JDK asks the system for the interface that a zone names.
+    if (literal != null
+        && literal.length() <= LONGEST_LITERAL
+        && (!literal.contains(":") || IPV6.matcher(literal).matches())) {
       try {
         InetAddress address = InetAddress.ofLiteral(literal);
         // The JDK also accepts fewer than four parts, and leading zeros.
-        if (literal.contains(":")
-            ? IPV6.matcher(literal).matches()
-            : literal.equals(address.getHostAddress())) {
+        if (literal.contains(":") || literal.equals(address.getHostAddress())) {
           return address;
         }
       } catch (IllegalArgumentException e) {
