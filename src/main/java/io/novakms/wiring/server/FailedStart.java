@@ -74,7 +74,7 @@ final class FailedStart extends Handler {
         .filter(cause -> cause.getClass().getName().startsWith("io.novakms."))
         .findFirst()
         .map(Throwable::getMessage)
-        .orElseGet(causes.get(causes.size() - 1)::toString);
+        .orElseGet(causes.getLast()::toString);
   }
 
   private static void halt(int status, String cause) {

@@ -7,7 +7,6 @@ import java.util.List;
 /** Lists the applications that share the node's Payara process. */
 final class PayaraApplications {
   private static final String REGISTRY = "org.glassfish.internal.data.ApplicationRegistry";
-  private static final String INFO = "org.glassfish.internal.data.ApplicationInfo";
 
   /** Payara's own administration console. */
   private static final String CONSOLE = "__admingui";
@@ -20,13 +19,12 @@ final class PayaraApplications {
    * @throws ReflectiveOperationException if Payara's internals are not as expected
    */
   static List<String> others(PayaraServices payara) throws ReflectiveOperationException {
-    Object registry = payara.get(REGISTRY);
-    Class<?> type = payara.type(REGISTRY);
+    PayaraObject registry = new PayaraObject(payara.type(REGISTRY), payara.get(REGISTRY));
     List<String> others = new ArrayList<>();
     for (Object name :
-        List.copyOf((Collection<?>) PayaraListener.get(type, "getAllApplicationNames", registry))) {
-      Object info = PayaraServices.call(type.getMethod("get", String.class), registry, name);
-      if (info != null && !name.equals(CONSOLE) && !isThisNode(payara.type(INFO), info)) {
+        List.copyOf((Collection<?>) registry.get("getAllApplicationNames").value())) {
+      PayaraObject info = registry.get("get", (String) name);
+      if (info.value() != null && !name.equals(CONSOLE) && !isThisNode(info)) {
         others.add((String) name);
       }
     }
@@ -34,9 +32,9 @@ final class PayaraApplications {
   }
 
   /** Returns whether Payara's {@code ApplicationInfo} describes the application of this class. */
-  static boolean isThisNode(Class<?> type, Object info) throws ReflectiveOperationException {
+  static boolean isThisNode(PayaraObject info) throws ReflectiveOperationException {
     ClassLoader own = PayaraApplications.class.getClassLoader();
-    return own == PayaraListener.get(type, "getAppClassLoader", info)
-        || own == PayaraListener.get(type, "getModuleClassLoader", info);
+    return own == info.get("getAppClassLoader").value()
+        || own == info.get("getModuleClassLoader").value();
   }
 }

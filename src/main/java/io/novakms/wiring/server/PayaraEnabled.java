@@ -21,11 +21,10 @@ record PayaraEnabled(PayaraServices payara) {
     Method unwrap = type.getMethod("unwrap", payara.type(HK2 + "ConfigBeanProxy"));
     Method raw = type.getMethod("rawAttribute", String.class);
     Map<String, String> all = new TreeMap<>();
-    for (Object listener : PayaraListener.configured(payara)) {
-      Object written = PayaraServices.call(unwrap, null, listener);
-      String value = (String) PayaraServices.call(raw, written, "enabled");
+    for (PayaraObject listener : PayaraListener.configured(payara)) {
+      String value = (String) raw.invoke(unwrap.invoke(null, listener.value()), "enabled");
       // It is not written where it is the default.
-      all.put(name(listener), value == null ? "true" : value);
+      all.put(listener.text("getName"), value == null ? "true" : value);
     }
     return all;
   }
@@ -42,15 +41,11 @@ record PayaraEnabled(PayaraServices payara) {
         Proxy.newProxyInstance(
             code.getClassLoader(),
             new Class<?>[] {code},
-            (proxy, method, arguments) -> PayaraServices.call(enable, arguments[0], value));
-    for (Object listener : PayaraListener.configured(payara)) {
-      if (name.equals(name(listener))) {
-        PayaraServices.call(apply, null, change, listener);
+            (_, _, arguments) -> enable.invoke(arguments[0], value));
+    for (PayaraObject listener : PayaraListener.configured(payara)) {
+      if (name.equals(listener.text("getName"))) {
+        apply.invoke(null, change, listener.value());
       }
     }
-  }
-
-  private String name(Object listener) throws ReflectiveOperationException {
-    return (String) PayaraListener.get(payara.type(LISTENER), "getName", listener);
   }
 }

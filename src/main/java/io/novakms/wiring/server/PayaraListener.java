@@ -15,11 +15,11 @@ import java.util.Optional;
  */
 record PayaraListener(String name, boolean http2, boolean bodyOfDelete, String pool) {
   static final String DOM = "org.glassfish.grizzly.config.dom.";
-  static final String CONFIG = "com.sun.enterprise.config.serverbeans.Config";
+  private static final String CONFIG = "com.sun.enterprise.config.serverbeans.Config";
   private static final String ADMIN = "admin-listener";
 
   /** Payara's name of the server that runs, whatever its own name is. */
-  static final String THIS_SERVER = "default-instance-name";
+  private static final String THIS_SERVER = "default-instance-name";
 
   /** Whether the threads that answer are those that answer apps. */
   boolean isForAll() {
@@ -38,27 +38,29 @@ record PayaraListener(String name, boolean http2, boolean bodyOfDelete, String p
    */
   static List<PayaraListener> all(PayaraServices payara) throws ReflectiveOperationException {
     List<PayaraListener> all = new ArrayList<>();
-    for (Object listener : configured(payara)) {
-      of(payara, listener).ifPresent(all::add);
+    for (PayaraObject listener : configured(payara)) {
+      of(listener).ifPresent(all::add);
     }
     return all;
   }
 
   /** Every listener that is configured, as Payara has it. */
-  static List<?> configured(PayaraServices payara) throws ReflectiveOperationException {
-    Object own = payara.get(CONFIG, THIS_SERVER);
-    Object network = get(payara.type(CONFIG), "getNetworkConfig", own);
-    Object listeners = get(payara.type(DOM + "NetworkConfig"), "getNetworkListeners", network);
-    return (List<?>) get(payara.type(DOM + "NetworkListeners"), "getNetworkListener", listeners);
+  static List<PayaraObject> configured(PayaraServices payara) throws ReflectiveOperationException {
+    PayaraObject listeners = server(payara).get("getNetworkConfig").get("getNetworkListeners");
+    Class<?> type = payara.type(DOM + "NetworkListener");
+    List<?> all = (List<?>) listeners.get("getNetworkListener").value();
+    return all.stream().map(listener -> new PayaraObject(type, listener)).toList();
+  }
+
+  /** Returns the configuration of the running server. */
+  static PayaraObject server(PayaraServices payara) throws ReflectiveOperationException {
+    return new PayaraObject(payara.type(CONFIG), payara.get(CONFIG, THIS_SERVER));
   }
 
   /** Returns Payara's configuration of the listener with this name. */
-  static Object named(PayaraServices payara, String name) throws ReflectiveOperationException {
-    Object network = get(payara.type(CONFIG), "getNetworkConfig", payara.get(CONFIG, THIS_SERVER));
-    return PayaraServices.call(
-        payara.type(DOM + "NetworkConfig").getMethod("getNetworkListener", String.class),
-        network,
-        name);
+  static PayaraObject named(PayaraServices payara, String name)
+      throws ReflectiveOperationException {
+    return server(payara).get("getNetworkConfig").get("getNetworkListener", name);
   }
 
   /**
@@ -66,17 +68,12 @@ record PayaraListener(String name, boolean http2, boolean bodyOfDelete, String p
    * before that of the probes. Empty where there is none.
    */
   static Optional<URI> plainUrl(PayaraServices payara) throws ReflectiveOperationException {
-    Class<?> type = payara.type(DOM + "NetworkListener");
     Optional<URI> found = Optional.empty();
-    for (Object listener : configured(payara)) {
-      String port = (String) get(type, "getPort", listener);
-      Object protocol = get(type, "findHttpProtocol", listener);
-      boolean isPlain =
-          !Boolean.parseBoolean(
-              (String) get(payara.type(DOM + "Protocol"), "getSecurityEnabled", protocol));
-      Optional<PayaraListener> open = isPlain ? of(payara, listener) : Optional.empty();
+    for (PayaraObject listener : configured(payara)) {
+      boolean isPlain = !listener.get("findHttpProtocol").isOn("getSecurityEnabled");
+      Optional<PayaraListener> open = isPlain ? of(listener) : Optional.empty();
       if (open.isPresent() && (found.isEmpty() || open.get().isForAll())) {
-        found = Optional.of(url((String) get(type, "getAddress", listener), port));
+        found = Optional.of(url(listener.text("getAddress"), listener.text("getPort")));
       }
     }
     return found;
@@ -87,35 +84,20 @@ record PayaraListener(String name, boolean http2, boolean bodyOfDelete, String p
     return URI.create("http://" + (isAny ? "127.0.0.1" : address) + ":" + port);
   }
 
-  private static Optional<PayaraListener> of(PayaraServices payara, Object listener)
+  private static Optional<PayaraListener> of(PayaraObject listener)
       throws ReflectiveOperationException {
-    Class<?> type = payara.type(DOM + "NetworkListener");
-    String name = (String) get(type, "getName", listener);
-    if (name.equals(ADMIN)
-        || !Boolean.parseBoolean((String) get(type, "getEnabled", listener))
-        || !isPort((String) get(type, "getPort", listener))) {
+    String name = listener.text("getName");
+    if (name.equals(ADMIN) || !listener.isOn("getEnabled") || !isPort(listener.text("getPort"))) {
       return Optional.empty();
     }
-    Object protocol = get(type, "findHttpProtocol", listener);
-    Object http = get(payara.type(DOM + "Protocol"), "getHttp", protocol);
-    Class<?> httpType = payara.type(DOM + "Http");
-    Object pool = get(type, "findThreadPool", listener);
-    return Optional.of(
-        new PayaraListener(
-            name,
-            Boolean.parseBoolean((String) get(httpType, "getHttp2Enabled", http)),
-            Boolean.parseBoolean(
-                (String) get(httpType, "getAllowPayloadForUndefinedHttpMethods", http)),
-            (String) get(payara.type(DOM + "ThreadPool"), "getName", pool)));
+    PayaraObject http = listener.get("findHttpProtocol").get("getHttp");
+    boolean bodyOfDelete = http.isOn("getAllowPayloadForUndefinedHttpMethods");
+    String pool = listener.get("findThreadPool").text("getName");
+    return Optional.of(new PayaraListener(name, http.isOn("getHttp2Enabled"), bodyOfDelete, pool));
   }
 
   /** Whether a port was chosen. Where none was, it is 0, or still the variable that nobody set. */
   static boolean isPort(String value) {
     return value.matches("[1-9][0-9]{0,4}");
-  }
-
-  /** Through the interface, since the objects are proxies of a class that is not accessible. */
-  static Object get(Class<?> type, String getter, Object from) throws ReflectiveOperationException {
-    return PayaraServices.call(type.getMethod(getter), from);
   }
 }

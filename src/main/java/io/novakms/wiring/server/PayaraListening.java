@@ -268,11 +268,11 @@ final class PayaraListening {
     if (!isOf(event, payara.type(DEPLOYMENT).getField("APPLICATION_STARTED"))) {
       return false;
     }
-    Object info = hook(event);
-    Class<?> type = info.getClass();
-    boolean isThis = PayaraApplications.isThisNode(type, info);
+    Object hook = hook(event);
+    PayaraObject info = new PayaraObject(hook.getClass(), hook);
+    boolean isThis = PayaraApplications.isThisNode(info);
     if (isThis) {
-      name = (String) PayaraServices.call(type.getMethod("getName"), info);
+      name = info.text("getName");
     }
     return isThis;
   }
@@ -287,17 +287,17 @@ final class PayaraListening {
         payara
             .type("org.glassfish.api.deployment.DeploymentContext")
             .getMethod("getCommandParameters", Class.class);
-    Object undeploy = PayaraServices.call(get, hook(event), parameters);
-    return name.equals(PayaraServices.call(parameters.getMethod("name"), undeploy));
+    Object undeploy = get.invoke(hook(event), parameters);
+    return name.equals(parameters.getMethod("name").invoke(undeploy));
   }
 
   private Object hook(Object event) throws ReflectiveOperationException {
-    return PayaraServices.call(payara.type(LISTENER + "$Event").getMethod("hook"), event);
+    return payara.type(LISTENER + "$Event").getMethod("hook").invoke(event);
   }
 
   private boolean isOf(Object event, Field type) throws ReflectiveOperationException {
     Method get = payara.type(LISTENER + "$Event").getMethod("type");
-    return type.get(null).equals(PayaraServices.call(get, event));
+    return type.get(null).equals(get.invoke(event));
   }
 
   /** Opens or closes each listener that this enables or disables. */
@@ -318,7 +318,7 @@ final class PayaraListening {
     for (String name : before) {
       if (!now.contains(name)) {
         // One that is disabled does not start again.
-        PayaraServices.call(restart, grizzly, name, SECONDS, TimeUnit.SECONDS);
+        restart.invoke(grizzly, name, SECONDS, TimeUnit.SECONDS);
       }
     }
   }
@@ -328,25 +328,20 @@ final class PayaraListening {
    * lets it listen first, and tells it then which applications there are.
    */
   private void open(Object grizzly, String name) throws ReflectiveOperationException {
-    Class<?> listenerType = payara.type(PayaraListener.DOM + "NetworkListener");
-    Object config = payara.get(PayaraListener.CONFIG, PayaraListener.THIS_SERVER);
-    Class<?> configType = payara.type(PayaraListener.CONFIG);
-    Method http = configType.getMethod("getHttpService");
-    Object listener = PayaraListener.named(payara, name);
-
+    PayaraObject listener = PayaraListener.named(payara, name);
+    PayaraObject http = PayaraListener.server(payara).get("getHttpService");
     Class<?> proxyType = grizzly.getClass().getClassLoader().loadClass(PROXY);
     Object proxy =
-        proxyType.getConstructor(grizzly.getClass(), listenerType).newInstance(grizzly, listener);
-    PayaraServices.call(proxyType.getMethod("initialize"), proxy);
+        proxyType
+            .getConstructor(grizzly.getClass(), listener.type())
+            .newInstance(grizzly, listener.value());
+    proxyType.getMethod("initialize").invoke(proxy);
     Method add = grizzly.getClass().getMethod("addNetworkProxy", proxyType.getInterfaces()[0]);
-    PayaraServices.call(add, grizzly, proxy);
+    add.invoke(grizzly, proxy);
     Object web = payara.get("org.glassfish.api.container.Container", WEB);
-    PayaraServices.call(
-        web.getClass().getMethod("updateConnector", listenerType, http.getReturnType()),
-        web,
-        listener,
-        PayaraServices.call(http, config));
-    PayaraServices.call(proxyType.getMethod("start"), proxy);
+    Method update = web.getClass().getMethod("updateConnector", listener.type(), http.type());
+    update.invoke(web, listener.value(), http.value());
+    proxyType.getMethod("start").invoke(proxy);
   }
 
   private Set<String> open() throws ReflectiveOperationException {
@@ -356,7 +351,7 @@ final class PayaraListening {
   }
 
   private void events(String method) throws ReflectiveOperationException {
-    PayaraServices.call(
-        payara.type(EVENTS).getMethod(method, payara.type(LISTENER)), payara.get(EVENTS), listener);
+    Method change = payara.type(EVENTS).getMethod(method, payara.type(LISTENER));
+    change.invoke(payara.get(EVENTS), listener);
   }
 }

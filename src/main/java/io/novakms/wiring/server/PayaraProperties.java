@@ -45,7 +45,7 @@ final class PayaraProperties {
       Class<?> micro = Class.forName("fish.payara.micro.impl.PayaraMicroImpl");
       Field field = micro.getDeclaredField("userSystemProperties");
       field.setAccessible(true);
-      Object server = PayaraServices.call(micro.getMethod("getInstance"), null);
+      Object server = micro.getMethod("getInstance").invoke(null);
       return Optional.ofNullable((Properties) field.get(server)).map(all -> all.getProperty(name));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("Payara Micro does not reveal its --systemproperties", e);

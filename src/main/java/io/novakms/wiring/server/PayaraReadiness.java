@@ -29,7 +29,7 @@ final class PayaraReadiness {
   /** Logs an error if MicroProfile Health is turned off. */
   static void checkEnabled(PayaraServices payara) throws ReflectiveOperationException {
     Method isEnabled = payara.type(SERVICE).getMethod("isEnabled");
-    if (Boolean.FALSE.equals(PayaraServices.call(isEnabled, payara.get(SERVICE)))) {
+    if (Boolean.FALSE.equals(isEnabled.invoke(payara.get(SERVICE)))) {
       LOG.log(Level.ERROR, ServerCheck.withoutHealthChecks("payara", TURNED_OFF));
     }
   }
@@ -37,9 +37,8 @@ final class PayaraReadiness {
   /** The node is there: its own checks count. */
   static void leaveToNode(PayaraServices payara) {
     try {
-      Class<?> service = payara.type(SERVICE);
-      PayaraServices.call(
-          service.getMethod("unregisterHealthCheck", String.class), payara.get(SERVICE), NAME);
+      Method unregister = payara.type(SERVICE).getMethod("unregisterHealthCheck", String.class);
+      unregister.invoke(payara.get(SERVICE), NAME);
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.log(
           Level.WARNING, "this Payara may stay not ready after a redeployment; restart it then", e);
@@ -58,7 +57,7 @@ final class PayaraReadiness {
               .type(SERVICE)
               .getMethod("registerHealthCheck", String.class, HealthCheck.class, type);
       Object readiness = type.getField("READINESS").get(null);
-      PayaraServices.call(register, payara.get(SERVICE), NAME, down(), readiness);
+      register.invoke(payara.get(SERVICE), NAME, down(), readiness);
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.log(
           Level.WARNING, "this Payara may report that it is ready although the node is gone", e);

@@ -1,7 +1,6 @@
 package io.novakms.wiring.server;
 
 import java.lang.annotation.Annotation;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +27,7 @@ final class PayaraServices {
   PayaraServices(ClassLoader classes) throws ReflectiveOperationException {
     this.classes = classes;
     this.locator =
-        call(type("org.glassfish.internal.api.Globals").getMethod("getDefaultHabitat"), null);
+        type("org.glassfish.internal.api.Globals").getMethod("getDefaultHabitat").invoke(null);
   }
 
   /** A class of the server. */
@@ -45,24 +44,14 @@ final class PayaraServices {
   /** The service of a type. */
   Object get(String type) throws ReflectiveOperationException {
     Method get = locatorType().getMethod("getService", Class.class, Annotation[].class);
-    return call(get, locator, type(type), new Annotation[0]);
+    return get.invoke(locator, type(type), new Annotation[0]);
   }
 
   /** The service of a type that has a name. */
   Object get(String type, String name) throws ReflectiveOperationException {
     Method get =
         locatorType().getMethod("getService", Class.class, String.class, Annotation[].class);
-    return call(get, locator, type(type), name, new Annotation[0]);
-  }
-
-  /** Calls a method; what it throws is the cause of the exception. */
-  static Object call(Method method, Object on, Object... arguments)
-      throws ReflectiveOperationException {
-    try {
-      return method.invoke(on, arguments);
-    } catch (InvocationTargetException e) {
-      throw new ReflectiveOperationException(e.getCause());
-    }
+    return get.invoke(locator, type(type), name, new Annotation[0]);
   }
 
   private Class<?> locatorType() throws ClassNotFoundException {

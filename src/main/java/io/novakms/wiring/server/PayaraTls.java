@@ -32,25 +32,18 @@ record PayaraTls(
    */
   static Optional<PayaraTls> of(PayaraServices payara, String listener)
       throws ReflectiveOperationException {
-    Object found = PayaraListener.named(payara, listener);
-    Object protocol =
-        PayaraListener.get(
-            payara.type(PayaraListener.DOM + "NetworkListener"), "findHttpProtocol", found);
-    Class<?> protocolType = payara.type(PayaraListener.DOM + "Protocol");
-    Object ssl = PayaraListener.get(protocolType, "getSsl", protocol);
-    if (ssl == null
-        || !Boolean.parseBoolean(
-            (String) PayaraListener.get(protocolType, "getSecurityEnabled", protocol))) {
+    PayaraObject protocol = PayaraListener.named(payara, listener).get("findHttpProtocol");
+    PayaraObject ssl = protocol.get("getSsl");
+    if (ssl.value() == null || !protocol.isOn("getSecurityEnabled")) {
       return Optional.empty();
     }
-    Class<?> type = payara.type(PayaraListener.DOM + "Ssl");
     return Optional.of(
         new PayaraTls(
-            text(PayaraListener.get(type, "getKeyStore", ssl)),
-            text(PayaraListener.get(type, "getKeyStoreType", ssl)),
-            text(PayaraListener.get(type, "getKeyStorePassword", ssl)),
-            text(PayaraListener.get(type, "getKeyStorePasswordProvider", ssl)),
-            text(PayaraListener.get(type, "getCertNickname", ssl))));
+            text(ssl.text("getKeyStore")),
+            text(ssl.text("getKeyStoreType")),
+            text(ssl.text("getKeyStorePassword")),
+            text(ssl.text("getKeyStorePasswordProvider")),
+            text(ssl.text("getCertNickname"))));
   }
 
   /**
@@ -81,7 +74,7 @@ record PayaraTls(
     return "PayaraTls[" + keyStore.orElse("the server's") + "]";
   }
 
-  private static Optional<String> text(Object value) {
-    return Optional.ofNullable((String) value).filter(text -> !text.isBlank());
+  private static Optional<String> text(String value) {
+    return Optional.ofNullable(value).filter(text -> !text.isBlank());
   }
 }

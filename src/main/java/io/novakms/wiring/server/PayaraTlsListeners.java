@@ -1,6 +1,7 @@
 package io.novakms.wiring.server;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -45,22 +46,22 @@ record PayaraTlsListeners(ClassLoader application) implements Certificates.Liste
   private static List<?> tlsFilters(PayaraServices payara, String name)
       throws ReflectiveOperationException {
     Object grizzly = payara.get(GRIZZLY);
-    Class<?> type = payara.type(PayaraListener.DOM + "NetworkListener");
-    Method lookup = grizzly.getClass().getMethod("lookupNetworkProxy", type);
-    Object proxy = PayaraServices.call(lookup, grizzly, PayaraListener.named(payara, name));
+    PayaraObject configured = PayaraListener.named(payara, name);
+    Method lookup = grizzly.getClass().getMethod("lookupNetworkProxy", configured.type());
+    Object proxy = lookup.invoke(grizzly, configured.value());
     Object listener = proxy == null ? null : get(proxy, "getUnderlyingListener");
     if (listener == null) {
       return List.of();
     }
     Method filters = listener.getClass().getMethod("getFilters", Class.class);
     Class<?> tls = filters.getDeclaringClass().getClassLoader().loadClass(SSL + "SSLBaseFilter");
-    return (List<?>) PayaraServices.call(filters, listener, tls);
+    return (List<?>) filters.invoke(listener, tls);
   }
 
   private static void install(Object filter, TlsIdentity identity) throws TlsException {
     try {
       Method engines = filter.getClass().getMethod("getServerSSLEngineConfigurator");
-      Object configurator = PayaraServices.call(engines, filter);
+      Object configurator = engines.invoke(filter);
       // The first call also applies the listener's protocols, cipher suites and client settings.
       SSLContext current = (SSLContext) get(configurator, "getSslContext");
       if (filter.getClass().getSimpleName().equals("SNIFilter")
@@ -80,11 +81,11 @@ record PayaraTlsListeners(ClassLoader application) implements Certificates.Liste
       context.setAccessible(true);
       context.set(configurator, renewed);
     } catch (ReflectiveOperationException | GeneralSecurityException | RuntimeException e) {
-      throw TlsException.ofServer(e);
+      throw TlsException.ofServer(e instanceof InvocationTargetException ? e.getCause() : e);
     }
   }
 
   private static Object get(Object from, String getter) throws ReflectiveOperationException {
-    return PayaraListener.get(from.getClass(), getter, from);
+    return from.getClass().getMethod(getter).invoke(from);
   }
 }

@@ -45,7 +45,7 @@ public final class ServerRules {
         .map(ServerRules::notSetUp)
         .ifPresent(found::add);
     Class<?> version = payara.type("com.sun.appserv.server.util.Version");
-    checkVersion("Payara " + PayaraListener.get(version, "getVersionNumber", null), found);
+    checkVersion("Payara " + version.getMethod("getVersionNumber").invoke(null), found);
     checkAlone(PayaraApplications.others(payara), found);
   }
 

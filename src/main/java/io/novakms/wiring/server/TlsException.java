@@ -9,7 +9,7 @@ final class TlsException extends Exception {
   }
 
   /** Reports that the server failed to load a key store, with the server's own exception. */
-  static TlsException ofServer(Exception cause) {
+  static TlsException ofServer(Throwable cause) {
     return new TlsException(
         "the server did not load the key store (" + cause + "); restart the node to load it");
   }
