@@ -160,14 +160,11 @@ final class AppDataOperations {
   }
 
   static AppId parse(String id) {
-    try {
-      AppId app = AppId.parse(TypedText.unquoted(id));
-      if (app.equals(AppId.CLUSTER)) {
-        throw new UnfitArgument("app 0 holds the cluster's own records, and is not an app");
-      }
-      return app;
-    } catch (IllegalArgumentException e) {
-      throw new UnfitArgument("app must be an app's id in the registry, such as 2");
+    String requirement = "app must be an app's id in the registry, such as 2";
+    AppId app = UnfitArgument.unlessParsed(() -> AppId.parse(TypedText.unquoted(id)), requirement);
+    if (app.equals(AppId.CLUSTER)) {
+      throw new UnfitArgument("app 0 holds the cluster's own records, and is not an app");
     }
+    return app;
   }
 }

@@ -111,12 +111,8 @@ final class NodeOperations {
       choice.allowNew();
       return SecretChoice.NEW;
     }
-    SecretHash hash;
-    try {
-      hash = new SecretHash(text);
-    } catch (IllegalArgumentException e) {
-      throw new UnfitArgument("hash must be 0x and 64 hex digits, not all zero, or 'new'");
-    }
+    String requirement = "hash must be 0x and 64 hex digits, not all zero, or 'new'";
+    SecretHash hash = UnfitArgument.unlessParsed(() -> new SecretHash(text), requirement);
     choice.use(hash);
     return hash.toString();
   }

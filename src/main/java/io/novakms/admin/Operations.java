@@ -21,6 +21,7 @@ import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.all;
 
 import io.novakms.node.DrainResult;
+import io.novakms.secret.rotation.Proposal;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.Optional;
@@ -92,22 +93,10 @@ final class Operations {
               given -> backups.check(given.get(FILE), given.get(OLDER)),
               BackupOperations.REPORT,
               report -> report.records() + " records, checked only");
-      case RESTORE_APP ->
-          new Action<>(
-              given -> restoreApp(given, false), AppRestore.RESULT, AppRestore.Result::summary);
-      case RESTORE_APP_WITH_ERASED ->
-          new Action<>(
-              given -> restoreApp(given, true), AppRestore.RESULT, AppRestore.Result::summary);
-      case RESTORE ->
-          new Action<>(
-              given -> backups.restore(given.get(FILE), false, false),
-              BackupOperations.RESTORATION,
-              BackupOperations.Restoration::summary);
-      case RESTORE_OLDER ->
-          new Action<>(
-              given -> backups.restore(given.get(FILE), true, false),
-              BackupOperations.RESTORATION,
-              BackupOperations.Restoration::summary);
+      case RESTORE_APP -> restoreApp(false);
+      case RESTORE_APP_WITH_ERASED -> restoreApp(true);
+      case RESTORE -> restore(false);
+      case RESTORE_OLDER -> restore(true);
       case RESTORE_REVIVING ->
           new Action<>(
               given -> backups.restore(given.get(FILE), given.get(OLDER), true),
@@ -125,17 +114,11 @@ final class Operations {
               chosen -> "secret " + chosen);
       case ROTATE_CHECK ->
           new Action<>(
-              _ -> rotation.check(), RotationOperations.CHECK, RotationOperations::summaryOfCheck);
-      case ROTATE_PREPARE ->
-          new Action<>(
-              _ -> rotation.prepare(),
-              RotationOperations.PROPOSAL,
-              RotationOperations::summaryOfProposal);
-      case ROTATE_PREPARE_EXPOSED ->
-          new Action<>(
-              _ -> rotation.prepareExposed(),
-              RotationOperations.PROPOSAL,
-              RotationOperations::summaryOfProposal);
+              _ -> rotation.withChain().check(),
+              RotationOperations.CHECK,
+              RotationOperations::summaryOfCheck);
+      case ROTATE_PREPARE -> proposal(_ -> rotation.withChain().prepareUnlessExposed());
+      case ROTATE_PREPARE_EXPOSED -> proposal(_ -> rotation.withChain().prepare());
       case ROTATE_CONFIRM ->
           new Action<>(
               given -> rotation.confirm(given.get(PREPARED_HASH)),
@@ -143,7 +126,7 @@ final class Operations {
               candidate -> "hash " + candidate);
       case ROTATE_ABORT ->
           new Action<>(
-              _ -> rotation.abort(),
+              _ -> rotation.withChain().abort(),
               all(STRING),
               missed -> missed.isEmpty() ? "every member was told" : String.join("; ", missed));
       case APP_USAGE ->
@@ -161,16 +144,8 @@ final class Operations {
               given -> appData.delete(given.get(APP)),
               AppDataOperations.DELETION,
               done -> "app " + done.left().app() + ": " + done.deleted() + " values deleted");
-      case CHECK_APP ->
-          new Action<>(
-              given -> appIds.check(given.get(APP)),
-              AppIdOperations.COMPARISON,
-              AppIdOperations.Comparison::summary);
-      case ACCEPT_APP ->
-          new Action<>(
-              given -> appIds.accept(given.get(APP), given.get(CREATED_AT)),
-              AppIdOperations.COMPARISON,
-              AppIdOperations.Comparison::summary);
+      case CHECK_APP -> comparison(given -> appIds.check(given.get(APP)));
+      case ACCEPT_APP -> comparison(given -> appIds.accept(given.get(APP), given.get(CREATED_AT)));
       case READMIT ->
           new Action<>(
               given -> appIds.readmit(given.get(APP), given.get(SUBJECT)),
@@ -186,11 +161,33 @@ final class Operations {
     };
   }
 
-  private AppRestore.Result restoreApp(Arguments given, boolean includesErased)
-      throws InterruptedException {
-    AppRestore request =
-        AppRestore.of(
-            given.get(APP), given.get(NAME), given.get(PREFIX), given.get(DRY_RUN), includesErased);
-    return backups.restoreApp(given.get(FILE), given.get(OLDER), request);
+  private Action<?> restoreApp(boolean withErased) {
+    Action.Work<AppRestore.Result> work =
+        given ->
+            backups.restoreApp(
+                given.get(FILE),
+                given.get(OLDER),
+                AppRestore.of(
+                    given.get(APP),
+                    given.get(NAME),
+                    given.get(PREFIX),
+                    given.get(DRY_RUN),
+                    withErased));
+    return new Action<>(work, AppRestore.RESULT, AppRestore.Result::summary);
+  }
+
+  private Action<?> restore(boolean allowsOlder) {
+    return new Action<>(
+        given -> backups.restore(given.get(FILE), allowsOlder, false),
+        BackupOperations.RESTORATION,
+        BackupOperations.Restoration::summary);
+  }
+
+  private static Action<?> proposal(Action.Work<Proposal> work) {
+    return new Action<>(work, RotationOperations.PROPOSAL, RotationOperations::summaryOfProposal);
+  }
+
+  private static Action<?> comparison(Action.Work<AppIdOperations.Comparison> work) {
+    return new Action<>(work, AppIdOperations.COMPARISON, AppIdOperations.Comparison::summary);
   }
 }

@@ -44,14 +44,12 @@ public class RemoteAdmin {
    */
   public ObjectNode run(
       AdminOperation operation, JsonNode request, Consumer<Target> about, Consumer<String> done) {
-
     Arguments given = Arguments.ofJson(operation.parameters(), request);
     given.target().ifPresent(about);
     try {
       Action.Done result = operations.actionOf(operation).run(given);
       done.accept(result.detail());
       return OpenJson.ofResult(result.value());
-
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KmsException(Kind.UNAVAILABLE, "the operation was interrupted", e);

@@ -19,7 +19,6 @@ import io.novakms.secret.rotation.RotationCheck;
 import io.novakms.secret.rotation.Rotations;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.util.Collection;
 
 /** The operations of the {@link NodeBean} that rotate the master secret, and their results. */
 @Dependent
@@ -77,41 +76,20 @@ final class RotationOperations {
         + proposal.custodyFile().map(file -> ", custody file " + file.digest()).orElse("");
   }
 
-  RotationCheck check() {
-    return withChain().check();
-  }
-
-  Proposal prepare() {
-    return withChain().prepareUnlessExposed();
-  }
-
-  Proposal prepareExposed() {
-    return withChain().prepare();
-  }
-
   SecretHash confirm(String hash) {
-    SecretHash candidate = parse(hash);
+    SecretHash candidate =
+        UnfitArgument.unlessParsed(
+            () -> new SecretHash(TypedText.unquoted(hash)),
+            "hash must be the new secret's hash: 0x and 64 hex digits");
     withChain().confirm(candidate);
     return candidate;
   }
 
-  Collection<String> abort() {
-    return withChain().abort();
-  }
-
   /** Refuses at once in the grace period, instead of waiting for a tick that will fail. */
-  private Rotations withChain() {
+  Rotations withChain() {
     if (gate.isInGrace()) {
       throw GatePermit.refusalInGrace("every step of a rotation");
     }
     return rotations;
-  }
-
-  private static SecretHash parse(String hash) {
-    try {
-      return new SecretHash(TypedText.unquoted(hash));
-    } catch (IllegalArgumentException e) {
-      throw new UnfitArgument("hash must be the new secret's hash: 0x and 64 hex digits");
-    }
   }
 }

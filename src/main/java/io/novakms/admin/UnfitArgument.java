@@ -1,6 +1,7 @@
 package io.novakms.admin;
 
 import io.novakms.model.KmsException;
+import java.util.function.Supplier;
 
 /**
  * An operator's mistake. It has its own type because any other exception, including an {@link
@@ -11,5 +12,16 @@ final class UnfitArgument extends KmsException {
 
   UnfitArgument(String message) {
     super(Kind.BAD_REQUEST, message);
+  }
+
+  /**
+   * Returns the result of {@code parser}, or states {@code requirement} if it rejects its input.
+   */
+  static <T> T unlessParsed(Supplier<T> parser, String requirement) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw new UnfitArgument(requirement);
+    }
   }
 }

@@ -17,7 +17,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 final class PackagedDefaults {
   private static final String FILE = "META-INF/microprofile-config.properties";
-  private static final Map<String, String> ENTRIES = read();
+  private static final Properties ENTRIES = read();
 
   private PackagedDefaults() {}
 
@@ -31,12 +31,12 @@ final class PackagedDefaults {
       throw new IllegalStateException(FILE + " has no default of " + name + ": add one");
     }
     Map<String, String> byProfile = new HashMap<>();
-    for (String key : ENTRIES.keySet()) {
+    for (String key : ENTRIES.stringPropertyNames()) {
       if (key.startsWith("%") && key.endsWith("." + name)) {
-        byProfile.put(key.substring(1, key.lastIndexOf('.')), ENTRIES.get(key));
+        byProfile.put(key.substring(1, key.lastIndexOf('.')), ENTRIES.getProperty(key));
       }
     }
-    return new DefaultValue.Text(ENTRIES.get(name), Map.copyOf(byProfile));
+    return new DefaultValue.Text(ENTRIES.getProperty(name), Map.copyOf(byProfile));
   }
 
   /**
@@ -45,25 +45,23 @@ final class PackagedDefaults {
    */
   static boolean isSuppliedBy(ConfigSource source, String name) {
     return ENTRIES.containsKey(name)
-        && ENTRIES.get(name).equals(source.getValue(name))
+        && ENTRIES.getProperty(name).equals(source.getValue(name))
         && source.getOrdinal() <= ConfigSource.DEFAULT_ORDINAL;
   }
 
-  private static Map<String, String> read() {
-    Map<String, String> entries = new HashMap<>();
+  private static Properties read() {
+    Properties entries = new Properties();
     try {
       // A server or a library may have a file of the same name, which is found first.
       for (URL file :
           Collections.list(PackagedDefaults.class.getClassLoader().getResources(FILE))) {
-        Properties found = new Properties();
         try (InputStream in = file.openStream()) {
-          found.load(in);
+          entries.load(in);
         }
-        found.stringPropertyNames().forEach(key -> entries.put(key, found.getProperty(key)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(FILE + " can't be read", e);
     }
-    return Map.copyOf(entries);
+    return entries;
   }
 }

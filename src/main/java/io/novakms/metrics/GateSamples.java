@@ -28,18 +28,16 @@ final class GateSamples {
   static void add(GateSnapshot now, Gate gate, Duration lease, Samples samples) {
     Optional<Reason> state = now.closed().map(closed -> closed.reason());
     samples
-        .gauges(
+        .each(STATES, each -> Labels.of("state", each.map(Reason::code).orElse("open")))
+        .gauge(
             "gate_state",
             "1 for the state that the gate is in, else 0",
-            STATES,
-            GateSamples::labels,
             each -> each.equals(state) ? 1 : 0)
-        .counters(
+        .counter(
             "gate_changes",
             "How often the gate entered each state",
-            STATES,
-            GateSamples::labels,
-            each -> each.map(gate.closings()::of).orElseGet(gate::openings))
+            each -> each.map(gate.closings()::of).orElseGet(gate::openings));
+    samples
         .gauge(
             "gate_since_timestamp_seconds",
             "When the gate entered its current state, in Unix seconds",
@@ -56,9 +54,5 @@ final class GateSamples {
             "gate_lease_seconds",
             "How long a tick that verified everything keeps the gate open: KMS_GATE_LEASE_SECONDS",
             lease.toSeconds());
-  }
-
-  private static Labels labels(Optional<Reason> state) {
-    return Labels.of("state", state.map(Reason::code).orElse("open"));
   }
 }

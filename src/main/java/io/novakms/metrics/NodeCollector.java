@@ -38,12 +38,10 @@ record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector
   }
 
   private static void addFindings(List<Finding> findings, Samples samples) {
-    samples.gauges(
-        "findings",
-        "1 for each finding on the node's page, for as long as it lasts",
-        findings.stream().map(NodeCollector::labels).distinct().toList(),
-        labels -> labels,
-        labels -> 1);
+    samples
+        .each(findings.stream().map(NodeCollector::labels).distinct().toList(), labels -> labels)
+        .gauge(
+            "findings", "1 for each finding on the node's page, for as long as it lasts", _ -> 1);
   }
 
   private static Labels labels(Finding finding) {

@@ -65,9 +65,20 @@ public final class NodeMetrics implements AutoCloseable {
   private final LookupMeters lookups = new LookupMeters(meters);
   private final RefusalMeters refusals = new RefusalMeters(meters);
   private final SignatureMeters signatures = new SignatureMeters(meters);
-  private final ExchangeMeters exchanges = new ExchangeMeters(meters);
+  private final Counts<ExchangeFailure> exchanges =
+      meters.counts(
+          "exchanges.failed",
+          "Requests that were cut off because the client sent or read too slowly, or"
+              + " refused for lack of memory, by cause",
+          "cause",
+          ExchangeFailure.values());
   private final BatchMeters batches = new BatchMeters(meters);
-  private final SecretMeters secrets = new SecretMeters(meters);
+  private final Counts<SecretOperation> secrets =
+      meters.counts(
+          "secret.operations",
+          "Successful operations of apps' admins on secrets",
+          "operation",
+          SecretOperation.values());
   private final RequestMeters requests;
   private final AppLoads appLoads;
   private final EnvelopeCallers envelopeCallers;
@@ -182,7 +193,7 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** To be notified of requests that ended without their answer. */
-  public ExchangeMeters exchanges() {
+  public Counts<ExchangeFailure> exchanges() {
     return exchanges;
   }
 
@@ -192,7 +203,7 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Returns the counters of operations on apps' secrets. */
-  public SecretMeters secrets() {
+  public Counts<SecretOperation> secrets() {
     return secrets;
   }
 

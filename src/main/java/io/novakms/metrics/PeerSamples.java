@@ -21,63 +21,51 @@ final class PeerSamples {
   private PeerSamples() {}
 
   static void add(ClusterSnapshot now, Samples samples) {
-    samples.gauges(
-        "peers",
-        "The other members that the registry lists, by how they were last seen",
-        states(now).entrySet(),
-        state -> Labels.of("state", state.getKey()),
-        state -> state.getValue());
+    samples
+        .each(states(now).entrySet(), state -> Labels.of("state", state.getKey()))
+        .gauge(
+            "peers",
+            "The other members that the registry lists, by how they were last seen",
+            Map.Entry::getValue);
     List<PeerProgress> pushes =
         now.peers().stream().flatMap(peer -> now.push(peer.peer().wallet()).stream()).toList();
-    addPushes(pushes, samples);
+    addPushes(samples.each(pushes, push -> Labels.of("peer", push.peer().address())));
   }
 
   static void addRoundTrips(Map<Wallet, Duration> times, Samples samples) {
-    samples.gauges(
-        "peer_round_trip_seconds",
-        "The round-trip time to a peer that answers, without the set-up of a connection",
-        times.entrySet(),
-        time -> Labels.of("peer", time.getKey().address()),
-        time -> time.getValue().toNanos() / 1e9);
+    samples
+        .each(times.keySet(), peer -> Labels.of("peer", peer.address()))
+        .gauge(
+            "peer_round_trip_seconds",
+            "The round-trip time to a peer that answers, without the set-up of a connection",
+            peer -> times.get(peer).toNanos() / 1e9);
   }
 
-  private static void addPushes(List<PeerProgress> pushes, Samples samples) {
-    samples
-        .gauges(
+  private static void addPushes(Samples.Each<PeerProgress> pushes) {
+    pushes
+        .gauge(
             "peer_push_lag_records",
             "Changes that are due to a peer and that it has not acknowledged, at most",
-            pushes,
-            PeerSamples::labels,
             PeerProgress::lag)
-        .gauges(
+        .gauge(
             "peer_push_failing",
             "1 if the last push to a peer failed, else 0",
-            pushes,
-            PeerSamples::labels,
             push -> push.failure().isPresent() ? 1 : 0)
-        .gauges(
+        .gauge(
             "peer_push_success_timestamp_seconds",
             "When a peer last acknowledged a push, in Unix seconds; 0 if it never did",
-            pushes,
-            PeerSamples::labels,
             push -> push.lastSuccess().map(Meters::seconds).orElse(0.0))
-        .counters(
+        .counter(
             "peer_records_sent",
             "Records that a peer acknowledged, including repetitions",
-            pushes,
-            PeerSamples::labels,
             PeerProgress::recordsSent)
-        .counters(
+        .counter(
             "peer_records_rejected",
             "Records that a peer rejected within a push that it acknowledged",
-            pushes,
-            PeerSamples::labels,
             PeerProgress::recordsRejected)
-        .counters(
+        .counter(
             "peer_records_skipped",
             "Records that a peer refused even in a push of their own, including repetitions",
-            pushes,
-            PeerSamples::labels,
             PeerProgress::recordsSkipped);
   }
 
@@ -105,10 +93,6 @@ final class PeerSamples {
     return now.peers().stream().filter(peer -> List.of(states).contains(peer.state())).count();
   }
 
-  private static Labels labels(PeerProgress push) {
-    return Labels.of("peer", push.peer().address());
-  }
-
   /** Adds the samples about majorities and membership changes. */
   static void addMajority(NodeSnapshot now, Samples samples) {
     MajoritySnapshot majority = now.reachedMajority();
@@ -118,12 +102,6 @@ final class PeerSamples {
             "majority_available",
             "1 if this node reaches a majority of the members, else 0",
             majority.isAvailable() ? 1 : 0)
-        .gauges(
-            "peer_unreachable",
-            "1 if the member with this registry record does not respond, else 0",
-            now.members().peers(),
-            PeerSamples::labelsOfRecord,
-            peer -> majority.unreachable().contains(peer.wallet()) ? 1 : 0)
         .gauge(
             "membership_settled",
             "0 while a membership change is pending, else 1",
@@ -131,7 +109,12 @@ final class PeerSamples {
         .gauge(
             "registry_behind",
             "1 if a peer has read a later membership than this node's provider shows, else 0",
-            membership.isBehind() ? 1 : 0);
+            membership.isBehind() ? 1 : 0)
+        .each(now.members().peers(), PeerSamples::labelsOfRecord)
+        .gauge(
+            "peer_unreachable",
+            "1 if the member with this registry record does not respond, else 0",
+            peer -> majority.unreachable().contains(peer.wallet()) ? 1 : 0);
   }
 
   private static Labels labelsOfRecord(Peer peer) {

@@ -10,7 +10,6 @@ final class RotationSamples {
   private RotationSamples() {}
 
   static void add(NodeSnapshot now, Samples samples) {
-
     samples
         .gauge(
             "secret_generation",

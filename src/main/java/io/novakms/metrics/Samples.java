@@ -24,7 +24,8 @@ final class Samples {
 
   /** One value that goes up and down. */
   Samples gauge(String name, String help, double value) {
-    return gauges(name, help, List.of(value), one -> Labels.EMPTY, one -> one);
+    each(List.of(value), _ -> Labels.EMPTY).gauge(name, help, one -> one);
+    return this;
   }
 
   /**
@@ -32,39 +33,38 @@ final class Samples {
    */
   <E extends Enum<E>> Samples states(String name, String help, E[] all, E now) {
     Function<E, Labels> labels = state -> Labels.of("state", Meters.word(state));
-    return gauges(name, help, List.of(all), labels, state -> state == now ? 1 : 0);
-  }
-
-  /** A value that goes up and down, for each of {@code items}. */
-  <T> Samples gauges(
-      String name,
-      String help,
-      Collection<T> items,
-      Function<T, Labels> labels,
-      ToDoubleFunction<T> value) {
-    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(PREFIX + name).help(help);
-    for (T item : items) {
-      gauge.dataPoint(
-          new GaugeDataPointSnapshot(value.applyAsDouble(item), labels.apply(item), null));
-    }
-    all.add(gauge.build());
+    each(List.of(all), labels).gauge(name, help, state -> state == now ? 1 : 0);
     return this;
   }
 
-  /** A count that never goes down, for each of {@code items}. */
-  <T> Samples counters(
-      String name,
-      String help,
-      Collection<T> items,
-      Function<T, Labels> labels,
-      ToDoubleFunction<T> value) {
-    CounterSnapshot.Builder counter = CounterSnapshot.builder().name(PREFIX + name).help(help);
-    for (T item : items) {
-      counter.dataPoint(
-          new CounterDataPointSnapshot(value.applyAsDouble(item), labels.apply(item), null, 0L));
+  /** Returns where to add metrics that have one series for each of {@code items}. */
+  <T> Each<T> each(Collection<T> items, Function<T, Labels> labels) {
+    return new Each<>(items, labels, all);
+  }
+
+  /** Adds metrics about the same items to {@code all}. */
+  record Each<T>(Collection<T> items, Function<T, Labels> labels, List<MetricSnapshot> all) {
+    /** A value that goes up and down. */
+    Each<T> gauge(String name, String help, ToDoubleFunction<T> value) {
+      GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(PREFIX + name).help(help);
+      for (T item : items) {
+        gauge.dataPoint(
+            new GaugeDataPointSnapshot(value.applyAsDouble(item), labels.apply(item), null));
+      }
+      all.add(gauge.build());
+      return this;
     }
-    all.add(counter.build());
-    return this;
+
+    /** A count that never goes down. */
+    Each<T> counter(String name, String help, ToDoubleFunction<T> value) {
+      CounterSnapshot.Builder counter = CounterSnapshot.builder().name(PREFIX + name).help(help);
+      for (T item : items) {
+        counter.dataPoint(
+            new CounterDataPointSnapshot(value.applyAsDouble(item), labels.apply(item), null, 0L));
+      }
+      all.add(counter.build());
+      return this;
+    }
   }
 
   /** All of them. */

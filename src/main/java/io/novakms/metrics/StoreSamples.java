@@ -32,15 +32,14 @@ final class StoreSamples {
             "store_set_aside_secrets",
             "Former master secrets whose records are set aside",
             now.formerSecrets())
-        .gauges(
-            "store_apps",
-            "Apps with data, by how much of MAX_APP_STORAGE_BYTES they use: under 50 %, 80 %, 95 %",
-            now.apps().entrySet(),
-            apps -> Labels.of("fullness", Meters.word(apps.getKey())),
-            apps -> apps.getValue())
         .gauge(
             "store_app_limit_bytes",
             "How much one app may store: MAX_APP_STORAGE_BYTES",
-            maxAppBytes);
+            maxAppBytes)
+        .each(now.apps().keySet(), fullness -> Labels.of("fullness", Meters.word(fullness)))
+        .gauge(
+            "store_apps",
+            "Apps with data, by how much of MAX_APP_STORAGE_BYTES they use: under 50 %, 80 %, 95 %",
+            now.apps()::get);
   }
 }

@@ -78,7 +78,7 @@ public final class ChainReads {
       node.tickNow().run();
     }
     synchronized (this) {
-      return new OutageReport(areFailing(), ageOf(lastReadBegan), findings());
+      return new OutageReport(areFailing(), ticker.since(lastReadBegan), findings());
     }
   }
 
@@ -90,12 +90,8 @@ public final class ChainReads {
     return new Findings(
         registry,
         permissions,
-        ageOf(callers.answeredAt().orElse(lastReadBegan)),
-        callers.withdrawnAt().stream().mapToObj(this::ageOf).findAny());
-  }
-
-  private Duration ageOf(long nanos) {
-    return Duration.ofNanos(ticker.nanos() - nanos);
+        ticker.since(callers.answeredAt().orElse(lastReadBegan)),
+        callers.withdrawnAt().stream().mapToObj(ticker::since).findAny());
   }
 
   private synchronized boolean takeExtraTick() {

@@ -28,22 +28,20 @@ import java.util.function.Supplier;
 public final class ClusterSnapshot {
   private final PeerSet members;
   private final PeerKinds kinds;
-  private final Supplier<List<PeerSnapshot>> peers;
-  private final Supplier<Map<Wallet, PeerProgress>> pushes;
+  private final Function<Wallet, Optional<Probe>> lastProbe;
+  private final Supplier<List<PeerProgress>> progress;
+  private List<PeerSnapshot> peers;
+  private Map<Wallet, PeerProgress> pushes;
 
   ClusterSnapshot(
       PeerSet members,
       PeerKinds kinds,
       Function<Wallet, Optional<Probe>> lastProbe,
-      Supplier<List<PeerProgress>> pushes) {
+      Supplier<List<PeerProgress>> progress) {
     this.members = members;
     this.kinds = kinds;
-    Function<Peer, PeerSnapshot> seen =
-        peer -> new PeerSnapshot(peer, lastProbe.apply(peer.wallet()));
-    this.peers = new ReadOnce<>(() -> members.peers().stream().map(seen).toList());
-    this.pushes =
-        new ReadOnce<>(
-            () -> pushes.get().stream().collect(toMap(PeerProgress::peer, push -> push)));
+    this.lastProbe = lastProbe;
+    this.progress = progress;
   }
 
   /** The membership as the registry last gave it. */
@@ -57,8 +55,14 @@ public final class ClusterSnapshot {
   }
 
   /** The other members, in the order of their wallets. Takes O(members) the first time. */
-  public List<PeerSnapshot> peers() {
-    return peers.get();
+  public synchronized List<PeerSnapshot> peers() {
+    if (peers == null) {
+      peers =
+          members.peers().stream()
+              .map(peer -> new PeerSnapshot(peer, lastProbe.apply(peer.wallet())))
+              .toList();
+    }
+    return peers;
   }
 
   /** Returns the other members, without the probes that are too old to be believed. */
@@ -85,8 +89,11 @@ public final class ClusterSnapshot {
    * How far the pushes to the peer with this wallet have come; empty where none was begun. Takes
    * O(members) the first time.
    */
-  public Optional<PeerProgress> push(Wallet wallet) {
-    return Optional.ofNullable(pushes.get().get(wallet));
+  public synchronized Optional<PeerProgress> push(Wallet wallet) {
+    if (pushes == null) {
+      pushes = progress.get().stream().collect(toMap(PeerProgress::peer, push -> push));
+    }
+    return Optional.ofNullable(pushes.get(wallet));
   }
 
   /** Returns how {@code peer} takes part in this node's majorities. */
@@ -112,23 +119,5 @@ public final class ClusterSnapshot {
                     .filter(failure -> failure.fault() == PeerException.Fault.UNTRUSTED)
                     .map(Probe.Failure::why)
                     .findFirst());
-  }
-
-  /** Reads a value at the first call, and keeps it. */
-  private static final class ReadOnce<T> implements Supplier<T> {
-    private final Supplier<T> source;
-    private T value;
-
-    ReadOnce(Supplier<T> source) {
-      this.source = source;
-    }
-
-    @Override
-    public synchronized T get() {
-      if (value == null) {
-        value = source.get();
-      }
-      return value;
-    }
   }
 }

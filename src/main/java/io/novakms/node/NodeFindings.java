@@ -8,6 +8,7 @@ import io.novakms.journal.JournalStatus;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.keys.apps.Removals;
 import io.novakms.model.Reason;
+import io.novakms.model.Wallet;
 import io.novakms.node.JournalSnapshot.State;
 import io.novakms.peer.PeerKind;
 import java.time.Duration;
@@ -15,6 +16,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what needs attention at this node. The thresholds are those of the shipped alerts. */
@@ -161,6 +164,19 @@ public final class NodeFindings {
             "Anyone who keeps the public custody file gets their shares once P-384 is broken.",
             "Have them create new keys. See docs/guide/post-quantum.md.")
         .onlyIf(!names.isEmpty());
+  }
+
+  /** Returns a finding that names the {@code excluded} members, which can't enforce locks. */
+  public static Optional<Finding> membersIgnoringLocks(Set<Wallet> excluded) {
+    String wallets = excluded.stream().map(Wallet::address).collect(Collectors.joining(", "));
+    return Finding.critical(
+            "member_ignores_locks",
+            "An app has locks on its keys, which these members cannot enforce: " + wallets + ".",
+            "They get neither the master secret nor data, and count as down. One that already has"
+                + " the secret may still serve locked keys.",
+            "Upgrade them to release 2.0.0 or later, or remove them. Or lift the locks with"
+                + " 'nova-kms key unlock': this node's log names the apps.")
+        .onlyIf(!excluded.isEmpty());
   }
 
   private static Finding lostJournal(String problem) {

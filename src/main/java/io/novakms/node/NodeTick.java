@@ -136,7 +136,7 @@ public final class NodeTick {
       return new TickReport(
           number,
           startedAt,
-          Duration.ofNanos(ticker.nanos() - start),
+          ticker.since(start),
           steps,
           Optional.ofNullable(snapshot).map(ChainSnapshot::block),
           snapshot == null ? 0 : snapshot.roundTrips());
@@ -282,9 +282,7 @@ public final class NodeTick {
         LOG.log(Level.ERROR, "tick " + number + " failed at step " + step.code(), e);
         ended = failed(step, Reason.INTERNAL_ERROR, "internal error; see this node's log");
       }
-      steps.add(
-          new StepReport(
-              step, ended.outcome(), Duration.ofNanos(ticker.nanos() - begun), ended.detail()));
+      steps.add(new StepReport(step, ended.outcome(), ticker.since(begun), ended.detail()));
       return ended.outcome() == Outcome.OK;
     }
 

@@ -2,7 +2,6 @@ package io.novakms.node;
 
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditEvent;
-import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.config.LiveSettings;
 import io.novakms.config.SettingsStatus;
 import io.novakms.config.SettingsUpdate;
@@ -74,9 +73,6 @@ public final class SettingsReload {
   private void record(SettingsUpdate.Change change) {
     LOG.log(Level.INFO, change.toString());
     Actor actor = Actor.operator(Optional.empty(), Optional.empty());
-    Optional<String> detail = Optional.of(change.toString());
-    audit.accept(
-        new AuditEvent(
-            "settings.change", actor, Optional.empty(), Outcome.OK, detail, Optional.empty()));
+    audit.accept(AuditEvent.done("settings.change", actor, change.toString()));
   }
 }

@@ -7,8 +7,6 @@ import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -24,11 +22,11 @@ public final class WalletBalance {
   private static final Duration MAX_AGE = Duration.ofMinutes(3);
 
   private final Supplier<BigInteger> source;
-  private final Scheduler scheduler;
+  private final BackgroundRead reading;
   private final Ticker ticker;
-  private final AtomicReference<State> state;
+  private volatile State state;
 
-  private record State(Optional<BigInteger> wei, long readAt, boolean isReading) {}
+  private record State(Optional<BigInteger> wei, long readAt) {}
 
   /**
    * Creates a balance that has not been read.
@@ -37,39 +35,35 @@ public final class WalletBalance {
    */
   public WalletBalance(Supplier<BigInteger> source, Scheduler scheduler, Ticker ticker) {
     this.source = source;
-    this.scheduler = scheduler;
+    this.reading = new BackgroundRead("the balance", this::read, scheduler);
     this.ticker = ticker;
-    this.state =
-        new AtomicReference<>(
-            new State(Optional.empty(), ticker.nanos() - INTERVAL.toNanos(), false));
+    this.state = new State(Optional.empty(), ticker.nanos() - INTERVAL.toNanos());
   }
 
   /**
    * Returns the recent balance in wei, or empty if it is unknown. Starts a reading if one is due.
    */
   public Optional<BigInteger> wei() {
-    State seen = state.get();
+    State seen = state;
     long age = ticker.nanos() - seen.readAt();
-    if (age >= INTERVAL.toNanos()
-        && !seen.isReading()
-        && state.compareAndSet(seen, new State(seen.wei(), seen.readAt(), true))) {
-      try {
-        scheduler.execute(this::read);
-      } catch (RejectedExecutionException e) {
-        state.set(seen);
-      }
+    if (age >= INTERVAL.toNanos()) {
+      reading.start();
     }
     return seen.wei().filter(wei -> age < MAX_AGE.toNanos());
   }
 
   private void read() {
+    // Another reading may have ended since the caller found this one due.
+    if (ticker.nanos() - state.readAt() < INTERVAL.toNanos()) {
+      return;
+    }
     Optional<BigInteger> wei = Optional.empty();
     try {
       wei = Optional.of(source.get());
     } catch (RuntimeException e) {
       LOG.log(Level.DEBUG, "the balance of the wallet could not be read", e);
     } finally {
-      state.set(new State(wei, ticker.nanos(), false));
+      state = new State(wei, ticker.nanos());
     }
   }
 }

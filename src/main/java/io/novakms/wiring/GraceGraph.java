@@ -23,14 +23,12 @@ import java.util.Map;
  */
 @NodeScoped
 final class GraceGraph {
-
   final OutageReadiness readiness;
   final NodeTick.ClockCheck clocks;
 
   private final LocalGraph node;
   private final Web3Chain chain;
   private final ChainReads reads;
-
   private final CallerExchange exchange;
 
   @Inject

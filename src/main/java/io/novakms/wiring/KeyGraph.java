@@ -9,6 +9,8 @@ import io.novakms.keys.LockFence;
 import io.novakms.keys.apps.AppIdUpkeep;
 import io.novakms.keys.apps.AppIds;
 import io.novakms.keys.apps.FirstRotation;
+import io.novakms.keys.apps.RemovalUpkeep;
+import io.novakms.keys.apps.Removals;
 import io.novakms.model.Reason;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerHealthMonitor;
@@ -26,7 +28,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/** The parts of a node that keep the key records: locks, grants, app ids and notes of use. */
+/** The parts of a node that keep the key records: locks, grants, app ids, removals and use. */
 @NodeScoped
 final class KeyGraph {
   @Produces @Singleton final KeyLocks locks;
@@ -34,6 +36,8 @@ final class KeyGraph {
   @Produces @Singleton final AppIds appIds;
   @Produces @Singleton final FirstRotation rotation;
   @Produces @Singleton final UseNotes notes;
+  @Produces @Singleton final Removals removals;
+  final RemovalUpkeep removalUpkeep;
   final KeyRecords records;
   final KeyMembers members;
   private final DisplacedLocks displaced;
@@ -88,6 +92,21 @@ final class KeyGraph {
             records, registry.chain::lastApp, storage.store, node.scheduler, access.audit::write);
     this.isDevelopment = node.world.isDevelopment();
     fence.follow(locks);
+    this.removals =
+        new Removals(
+            records,
+            new Removals.Node(
+                // Until it first opens, a node may lack its journal and the members' records.
+                () -> node.gate.lastVerifiedSecret().filter(_ -> node.gate.openings() > 0),
+                node.tee::wallet,
+                // Several providers have to agree, so none can invent a removal.
+                () ->
+                    node.config.chain().urls().size() > 1
+                        || node.members.current().peers().isEmpty()));
+    this.removalUpkeep =
+        new RemovalUpkeep(
+            removals, registry.chain, registry.chain::setbacks, node.scheduler, node.ticker);
+    registry.chain.follow(removals);
   }
 
   /** Returns {@code handler} behind the refusal of members that can't enforce locks. */

@@ -3,8 +3,6 @@ package io.novakms.wiring;
 import io.novakms.audit.AuditLog;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Backups;
-import io.novakms.keys.apps.Removals;
-import io.novakms.node.LockFindings;
 import io.novakms.node.NodeFindings;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeVitals;
@@ -43,7 +41,6 @@ public final class StatusGraph {
       BudgetGraph budgets,
       CallerGraph access,
       KeyGraph keys,
-      RemovalGraph removals,
       OpeningGraph opening) {
     Predicate<VerifiedSecret> abstains = held -> !quorum.keptClaims.takesPart(held, true);
     peers.journals.watch(() -> peers.proofs.secret().filter(abstains).isPresent());
@@ -66,7 +63,7 @@ public final class StatusGraph {
                 replication.push,
                 sync::snapshot,
                 rules(peers, quorum, budgets, keys)),
-            vitals(node, registry, files.backups, access.audit, keys, removals.removals),
+            vitals(node, registry, files.backups, access.audit, keys),
             node.clock);
     node.metrics.watch(observer, node.gate);
     node.metrics.watchLog("general", () -> LogContext.output().status());
@@ -102,12 +99,7 @@ public final class StatusGraph {
   }
 
   private static NodeVitals vitals(
-      LocalGraph node,
-      RegistryBean registry,
-      Backups backups,
-      AuditLog audit,
-      KeyGraph keys,
-      Removals removals) {
+      LocalGraph node, RegistryBean registry, Backups backups, AuditLog audit, KeyGraph keys) {
     WalletBalance balance =
         new WalletBalance(
             () -> registry.chain.balance(node.tee.wallet()), node.scheduler, node.ticker);
@@ -120,8 +112,8 @@ public final class StatusGraph {
         () ->
             Stream.of(
                     ProviderRules.ofRunningNode(node.config, registry.chain.dissent()).stream(),
-                    LockFindings.of(keys.fence.excluded()).stream(),
-                    Stream.of(NodeFindings.REMOVAL_UNDONE).filter(_ -> removals.hasUndone()))
+                    NodeFindings.membersIgnoringLocks(keys.fence.excluded()).stream(),
+                    Stream.of(NodeFindings.REMOVAL_UNDONE).filter(_ -> keys.removals.hasUndone()))
                 .flatMap(findings -> findings)
                 .toList(),
         registry.apps::areLookupsFailing,

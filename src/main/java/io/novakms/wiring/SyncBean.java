@@ -34,7 +34,6 @@ public class SyncBean implements SyncSteps {
   private final OpeningGraph opening;
   private final LedgerSweeper ledgers;
   private final KeyGraph keys;
-  private final RemovalGraph removals;
   private final OwnRun keyUse;
   private final ExpirySweeper expiry;
 
@@ -48,7 +47,6 @@ public class SyncBean implements SyncSteps {
       OpeningGraph opening,
       BudgetGraph budgets,
       KeyGraph keys,
-      RemovalGraph removals,
       UsageGraph usage,
       SyncHandlers handlers) {
     this.node = node;
@@ -59,7 +57,6 @@ public class SyncBean implements SyncSteps {
     this.opening = opening;
     this.ledgers = budgets.sweeper;
     this.keys = keys;
-    this.removals = removals;
     this.keyUse = usage.run;
     this.expiry = new ExpirySweeper(storage.store, node.scheduler);
     this.service = new SyncService(handlers.byType);
@@ -119,7 +116,7 @@ public class SyncBean implements SyncSteps {
         () -> replication.repair.run(secret, members),
         () -> quorum.change.advance(secret, members),
         () -> keys.tick(secret),
-        () -> removals.upkeep.tick(secret),
+        () -> keys.removalUpkeep.tick(secret),
         () -> keyUse.tick(secret, members));
     return summary;
   }

@@ -47,12 +47,10 @@ import io.novakms.testing.TestNode;
 import io.novakms.wiring.WarmUpGraph;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
-import jakarta.inject.Provider;
 import jakarta.servlet.Servlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
@@ -159,7 +157,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   private Object filter(Class<?> type) {
     if (type == RequestContextFilter.class) {
-      return injected(
+      return Injection.into(
           new RequestContextFilter(),
           Map.of(
               "routes",
@@ -172,32 +170,26 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
               () -> own));
     }
     return type == ExchangeFilter.class
-        ? new ExchangeFilter(
-            () -> node.config,
-            () -> memory,
-            () -> node.clients,
-            () -> node.authentication,
-            () -> node.limits,
-            () -> node.metrics,
-            () -> locks,
-            () -> node.world)
+        ? Injection.into(
+            new ExchangeFilter(),
+            Map.of(
+                "config",
+                () -> node.config,
+                "budget",
+                () -> memory,
+                "clients",
+                () -> node.clients,
+                "callers",
+                () -> node.authentication,
+                "limited",
+                () -> node.limits,
+                "metrics",
+                () -> node.metrics,
+                "locks",
+                () -> locks,
+                "world",
+                () -> node.world))
         : ReflectionSupport.newInstance(type);
-  }
-
-  /**
-   * Sets the fields that a container injects. They are not cached, because tests change the node.
-   */
-  private static Object injected(Object filter, Map<String, Provider<?>> fields) {
-    try {
-      for (Map.Entry<String, Provider<?>> field : fields.entrySet()) {
-        Field target = filter.getClass().getDeclaredField(field.getKey());
-        target.setAccessible(true);
-        target.set(filter, field.getValue());
-      }
-      return filter;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   private ResourceConfig application() {

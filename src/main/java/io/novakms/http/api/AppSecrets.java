@@ -3,12 +3,12 @@ package io.novakms.http.api;
 import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
 
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.diagnostics.Counts;
 import io.novakms.grant.Right;
 import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.metrics.NodeMetrics;
-import io.novakms.metrics.SecretMeters;
-import io.novakms.metrics.SecretMeters.Operation;
+import io.novakms.metrics.SecretOperation;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -39,7 +39,7 @@ public class AppSecrets {
   private static final int ENTRY_BYTES = 168;
 
   private final AppData data;
-  private final SecretMeters meters;
+  private final Counts<SecretOperation> meters;
 
   /** Writes and lists through {@code data}. */
   @Inject
@@ -117,12 +117,13 @@ public class AppSecrets {
 
     JsonNode response(JsonNode written) {
       policy.ifPresent(hash -> ((ObjectNode) written).put("policy_hash", hash.toString()));
-      return withName(request, written, Operation.SET);
+      return withName(request, written, SecretOperation.SET);
     }
   }
 
   JsonNode delete(AppRequest request) {
-    return withName(request, data.delete(request.withBody(withKey(request))), Operation.DELETE);
+    return withName(
+        request, data.delete(request.withBody(withKey(request))), SecretOperation.DELETE);
   }
 
   JsonNode list(AppRequest request) {
@@ -149,7 +150,7 @@ public class AppSecrets {
           .put("updated_at_ms", record.updatedAtMs())
           .put("expires_at_ms", record.ttlMs() == 0 ? null : record.expiresAtMs());
     }
-    meters.count(Operation.LIST);
+    meters.add(SecretOperation.LIST);
     return found.size() > count ? page.put("next", nameOf(keys.get(count - 1))) : page;
   }
 
@@ -160,8 +161,8 @@ public class AppSecrets {
     return body.put("key", key);
   }
 
-  private ObjectNode withName(AppRequest request, JsonNode response, Operation counted) {
-    meters.count(counted);
+  private ObjectNode withName(AppRequest request, JsonNode response, SecretOperation counted) {
+    meters.add(counted);
     return ((ObjectNode) response).put("name", name(request.body()).text()).without("key");
   }
 

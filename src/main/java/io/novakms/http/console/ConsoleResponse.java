@@ -2,6 +2,7 @@ package io.novakms.http.console;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.BuildVersion;
+import io.novakms.diagnostics.Counts;
 import io.novakms.http.api.Facts;
 import io.novakms.http.api.MembershipFacts;
 import io.novakms.http.api.StatusResponse;
@@ -9,7 +10,7 @@ import io.novakms.http.message.DisplayText;
 import io.novakms.journal.JournalStatus;
 import io.novakms.metrics.BatchMeters;
 import io.novakms.metrics.NodeMetrics;
-import io.novakms.metrics.SecretMeters;
+import io.novakms.metrics.SecretOperation;
 import io.novakms.metrics.SignatureMeters;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
@@ -148,10 +149,10 @@ final class ConsoleResponse {
         .with("unprotected_by", now.unprotectedBy().stream().limit(MAX_WALLETS).toList());
   }
 
-  private static Facts secrets(SecretMeters counts) {
+  private static Facts secrets(Counts<SecretOperation> counts) {
     return new Facts()
-        .with("set", counts.of(SecretMeters.Operation.SET))
-        .with("deleted", counts.of(SecretMeters.Operation.DELETE));
+        .with("set", counts.of(SecretOperation.SET))
+        .with("deleted", counts.of(SecretOperation.DELETE));
   }
 
   private static Facts batches(BatchMeters counts) {

@@ -44,8 +44,11 @@ final class AwaitedBodies {
    * @throws BusyException likewise, of all
    */
   boolean read(Exchange exchange, InputStream in, Object client, boolean isShared, Duration time) {
-    if (isShared) {
-      makeRoom(client);
+    // At a shared address, the slowest body ends if the next one finds no thread.
+    Optional<Exchange> slowest = isShared ? inTheWay(client) : Optional.empty();
+    if (slowest.isPresent()) {
+      slowest.get().cut();
+      awaitRoom(client);
     }
     enter(exchange, client);
     CompletableFuture<Void> read = new CompletableFuture<>();
@@ -67,16 +70,6 @@ final class AwaitedBodies {
       read.complete(null);
     }
     return inTime.join() && !exchange.hasEnded();
-  }
-
-  /** Ends the slowest body of {@code client} where its next finds no thread, and waits for that. */
-  private void makeRoom(Object client) {
-    Optional<Exchange> slowest = inTheWay(client);
-    slowest.ifPresent(
-        exchange -> {
-          exchange.cut();
-          awaitRoom(client);
-        });
   }
 
   private synchronized Optional<Exchange> inTheWay(Object client) {

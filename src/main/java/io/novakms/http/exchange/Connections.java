@@ -20,15 +20,11 @@ final class Connections {
 
   /** From Payara's request to Grizzly's connection. */
   private static final List<NamedMethod> PAYARA =
-      List.of(
-          new NamedMethod("getUnwrappedCoyoteRequest"),
-          new NamedMethod("getCoyoteRequest"),
-          new NamedMethod("getContext"),
-          new NamedMethod("getConnection"));
+      NamedMethod.ofGrizzly("getContext", "getConnection");
 
   /** From Undertow's request to its connection. */
   private static final List<NamedMethod> WILDFLY =
-      List.of(new NamedMethod("getExchange"), new NamedMethod("getConnection"));
+      NamedMethod.getters("getExchange", "getConnection");
 
   /** Ends a connection at once; closeSilently would wait for what is still to be written. */
   private static final NamedMethod TERMINATE = new NamedMethod("terminateSilently");
@@ -55,10 +51,7 @@ final class Connections {
         connection.close();
       }
     } catch (ReflectiveOperationException | IOException | RuntimeException e) {
-      LOG.log(
-          Level.WARNING,
-          "a connection could not be closed; this server version may be unsupported",
-          e);
+      warn("a connection could not be closed", e);
     }
   }
 
@@ -117,10 +110,7 @@ final class Connections {
         MOST_QUEUED.call(follow(server, PAYARA), bytes);
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(
-          Level.WARNING,
-          "a connection could not be limited; this server version may be unsupported",
-          e);
+      warn("a connection could not be limited", e);
     }
   }
 
@@ -134,11 +124,7 @@ final class Connections {
       try {
         return PayaraDispatch.afterReturn(request);
       } catch (ReflectiveOperationException e) {
-        LOG.log(
-            Level.WARNING,
-            "a pipelined response could not be deferred; this server version may be"
-                + " unsupported",
-            e);
+        warn("a pipelined response could not be deferred", e);
       }
     }
     return Runnable::run;
@@ -154,11 +140,7 @@ final class Connections {
       try {
         return PayaraBody.of(request);
       } catch (ReflectiveOperationException e) {
-        LOG.log(
-            Level.WARNING,
-            "a request body could not be detached from its connection; this server"
-                + " version may be unsupported",
-            e);
+        warn("a request body could not be detached from its connection", e);
       }
     }
     return request.getInputStream();
@@ -202,5 +184,9 @@ final class Connections {
       at = getter.call(at);
     }
     return at;
+  }
+
+  private static void warn(String failure, Exception cause) {
+    LOG.log(Level.WARNING, failure + "; this server version may be unsupported", cause);
   }
 }

@@ -11,7 +11,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.http.exchange.MemoryBudget.Reservation;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.FaultMapper;
-import io.novakms.metrics.ExchangeMeters;
+import io.novakms.metrics.ExchangeFailure;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -83,29 +83,6 @@ public class ExchangeFilter extends HttpFilter {
   @Inject private transient Provider<LockWatchdog> locks;
   @Inject private transient Provider<World> world;
   private transient Optional<ConnectionMethods> methods = Optional.empty();
-
-  /** For the container, which injects. */
-  public ExchangeFilter() {}
-
-  /** For use without a container. */
-  public ExchangeFilter(
-      Provider<KmsConfig> config,
-      Provider<MemoryBudget> budget,
-      Provider<ClientAddressResolver> clients,
-      Provider<CallerAuthentication> callers,
-      Provider<RateLimits> limited,
-      Provider<NodeMetrics> metrics,
-      Provider<LockWatchdog> locks,
-      Provider<World> world) {
-    this.config = config;
-    this.budget = budget;
-    this.clients = clients;
-    this.callers = callers;
-    this.limited = limited;
-    this.metrics = metrics;
-    this.locks = locks;
-    this.world = world;
-  }
 
   /** Runs in a container, after all that is injected. */
   @Inject
@@ -220,7 +197,7 @@ public class ExchangeFilter extends HttpFilter {
         times(request)
             .forBody(request.getContentLengthLong(), () -> knownCaller(request).isPresent());
     if (!Connections.isOfPayara(request)) {
-      BodyReader.start(exchange, request, response, time, meters()::bodyWasLate);
+      BodyReader.start(exchange, request, response, time, () -> countFailure(ExchangeFailure.BODY));
       return false;
     }
     boolean inTime =
@@ -231,7 +208,7 @@ public class ExchangeFilter extends HttpFilter {
             client.isShared() && known.isEmpty(),
             time);
     if (!inTime) {
-      meters().bodyWasLate();
+      countFailure(ExchangeFailure.BODY);
     }
     return inTime;
   }
@@ -258,11 +235,8 @@ public class ExchangeFilter extends HttpFilter {
 
   private Answer noRoom(
       KmsException why, HttpServletRequest request, HttpServletResponse response) {
-    if (why instanceof RateLimitedException) {
-      meters().overShare();
-    } else {
-      meters().noRoom();
-    }
+    countFailure(
+        why instanceof RateLimitedException ? ExchangeFailure.SHARE : ExchangeFailure.MEMORY);
     return Answer.noRoom(why, request, response);
   }
 
@@ -338,7 +312,7 @@ public class ExchangeFilter extends HttpFilter {
     try {
       threads.start(() -> log.run(() -> respond(suspended, route)));
     } catch (KmsException busy) {
-      meters().noRoom();
+      countFailure(ExchangeFailure.MEMORY);
       respond(suspended, () -> Errors.answer(busy));
     }
   }
@@ -439,7 +413,7 @@ public class ExchangeFilter extends HttpFilter {
   }
 
   private void answerWasLate() {
-    meters().answerWasLate();
+    countFailure(ExchangeFailure.ANSWER);
   }
 
   /**
@@ -513,7 +487,7 @@ public class ExchangeFilter extends HttpFilter {
     return new ClientTimes(config.get().http().exchange(), isOf(PEERS, request));
   }
 
-  private ExchangeMeters meters() {
-    return metrics.get().exchanges();
+  private void countFailure(ExchangeFailure cause) {
+    metrics.get().exchanges().add(cause);
   }
 }

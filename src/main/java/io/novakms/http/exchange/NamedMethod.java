@@ -1,12 +1,12 @@
 package io.novakms.http.exchange;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A method of a server's own classes, which is looked for once in each class. */
 final class NamedMethod {
@@ -23,6 +23,17 @@ final class NamedMethod {
   NamedMethod(String name, Class<?>... parameters) {
     this.name = name;
     this.parameters = parameters.clone();
+  }
+
+  /** Returns the getters with these names. */
+  static List<NamedMethod> getters(String... names) {
+    return Stream.of(names).map(NamedMethod::new).toList();
+  }
+
+  /** Returns the getters that lead from Payara's request to Grizzly's, and then {@code names}. */
+  static List<NamedMethod> ofGrizzly(String... names) {
+    List<NamedMethod> request = getters("getUnwrappedCoyoteRequest", "getCoyoteRequest");
+    return Stream.concat(request.stream(), getters(names).stream()).toList();
   }
 
   /** Whether {@code object} has it. */
@@ -48,12 +59,10 @@ final class NamedMethod {
    * @throws ReflectiveOperationException where {@code object} has no such method, or it failed
    */
   Object call(Object object, Object... arguments) throws ReflectiveOperationException {
-    Method method = found.get(object.getClass()).orElseThrow(() -> new NoSuchMethodException(name));
-    try {
-      return method.invoke(object, arguments);
-    } catch (InvocationTargetException e) {
-      throw new ReflectiveOperationException(e.getCause());
-    }
+    return found
+        .get(object.getClass())
+        .orElseThrow(() -> new NoSuchMethodException(name))
+        .invoke(object, arguments);
   }
 
   /** The method where a public class or interface declares it: others may not be called. */

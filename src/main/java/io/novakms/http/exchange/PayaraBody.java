@@ -13,11 +13,7 @@ import java.util.List;
  */
 final class PayaraBody extends InputStream {
   /** From Payara's request to what has arrived of its body. */
-  private static final List<NamedMethod> ARRIVED =
-      List.of(
-          new NamedMethod("getUnwrappedCoyoteRequest"),
-          new NamedMethod("getCoyoteRequest"),
-          new NamedMethod("getInputBuffer"));
+  private static final List<NamedMethod> ARRIVED = NamedMethod.ofGrizzly("getInputBuffer");
 
   private static final NamedMethod WAIT_FOR_BYTE = new NamedMethod("readByte");
   private static final NamedMethod TAKE = new NamedMethod("readBuffer");

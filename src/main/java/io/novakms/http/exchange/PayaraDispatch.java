@@ -13,21 +13,11 @@ import java.util.concurrent.TimeUnit;
 final class PayaraDispatch {
   /** From Payara's request to the threads that work for its connection. */
   private static final List<NamedMethod> THREADS =
-      List.of(
-          new NamedMethod("getUnwrappedCoyoteRequest"),
-          new NamedMethod("getCoyoteRequest"),
-          new NamedMethod("getContext"),
-          new NamedMethod("getConnection"),
-          new NamedMethod("getTransport"),
-          new NamedMethod("getWorkerThreadPool"));
+      NamedMethod.ofGrizzly("getContext", "getConnection", "getTransport", "getWorkerThreadPool");
 
   /** From Payara's request to what it knows of an asynchronous one. */
   private static final List<NamedMethod> ASYNC =
-      List.of(
-          new NamedMethod("getUnwrappedCoyoteRequest"),
-          new NamedMethod("getCoyoteRequest"),
-          new NamedMethod("getResponse"),
-          new NamedMethod("getSuspendContext"));
+      NamedMethod.ofGrizzly("getResponse", "getSuspendContext");
 
   /** Payara sets it when the dispatch has returned. */
   private static final NamedMethod TIMEOUT = new NamedMethod("getTimeout", TimeUnit.class);

@@ -127,7 +127,7 @@ public class OwnRequests implements WarmUp.Practice {
         Level.INFO,
         "answered {0} requests of its own in {1} ms, to be quick for apps",
         client.answered(),
-        Duration.ofNanos(world.ticker().nanos() - begun).toMillis());
+        world.ticker().since(begun).toMillis());
   }
 
   @Override

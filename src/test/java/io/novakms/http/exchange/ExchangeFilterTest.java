@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.RepeatedLines;
+import io.novakms.http.Injection;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.TestCaller;
@@ -37,15 +38,25 @@ class ExchangeFilterTest {
       new GuardedNode(Map.of("KMS_TRUSTED_PROXIES", SHARED, "KMS_BODY_TIMEOUT_SECONDS", "3600"));
   private final TestNode node = guarded.node;
   private final ExchangeFilter filter =
-      new ExchangeFilter(
-          () -> node.config,
-          () -> guarded.memory,
-          () -> node.clients,
-          () -> node.authentication,
-          () -> node.limits,
-          () -> node.metrics,
-          () -> node.graph.bean(LockWatchdog.class),
-          () -> node.world);
+      Injection.into(
+          new ExchangeFilter(),
+          Map.of(
+              "config",
+              () -> node.config,
+              "budget",
+              () -> guarded.memory,
+              "clients",
+              () -> node.clients,
+              "callers",
+              () -> node.authentication,
+              "limited",
+              () -> node.limits,
+              "metrics",
+              () -> node.metrics,
+              "locks",
+              () -> node.graph.bean(LockWatchdog.class),
+              "world",
+              () -> node.world));
   private final List<PayaraUpload> uploads = new ArrayList<>();
 
   @AfterEach
