@@ -197,8 +197,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a claim needs one member less than a majority",
             CLAIM + "Operation.java",
-            "return new Majority(members.size()).size();",
-            "return Math.max(1, new Majority(members.size()).size() - 1);"),
+            "if (!asked.quorum.isReached(counted, asked.members.size())) {",
+            "if (counted.size() < Math.max(1, asked.majority() - 1)) {"),
         new Mutant(
             "a member that restarted takes over no proposal",
             CLAIM + "ClaimMemory.java",
