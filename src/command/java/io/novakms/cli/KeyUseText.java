@@ -22,6 +22,12 @@ public record KeyUseText(JsonNode report) {
     return report.path(COMPLETE_SINCE).isIntegralNumber();
   }
 
+  /** Returns whether the report has every use since the noting began. */
+  public boolean hasNoGap() {
+    return isComplete()
+        && report.get(COMPLETE_SINCE).asLong(0) <= report.path("since_ms").asLong(0);
+  }
+
   /** Returns the hour of a row's last use, for a table. */
   public static String hour(JsonNode row) {
     return row.hasNonNull(LAST_USE) ? time(row.get(LAST_USE)) : "none noted";
@@ -38,7 +44,7 @@ public record KeyUseText(JsonNode report) {
     if (report.hasNonNull("since_ms")) {
       lines.add("Use has been noted since " + time(report.get("since_ms")) + ", to the hour.");
     }
-    if (isComplete() && report.get(COMPLETE_SINCE).asLong(0) > report.path("since_ms").asLong(0)) {
+    if (isComplete() && !hasNoGap()) {
       lines.add(
           ("Use before " + time(report.get(COMPLETE_SINCE)) + " may be missing, because a node")
               + " crashed, lost data or noted none.");

@@ -4,6 +4,7 @@ import io.novakms.caller.CallException;
 import io.novakms.cli.AppRoutes;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.KeyUseText;
 import io.novakms.cli.Output;
 import io.novakms.keys.AppLocks;
 import java.util.List;
@@ -26,6 +27,9 @@ final class KeyDisableCommand extends ManagerSubcommand {
   private static final String LIMITS =
       "This does not stop keys that were already fetched, signatures that were already made, a"
           + " secret of this name, or the Capsule runtime's stored wallet.";
+
+  /** The kinds of listed names that a lock covers. */
+  private static final List<String> KINDS = List.of("signing", "public_key", "derived");
 
   @Parameters(paramLabel = "NAME", description = "A signing key's name, or a derived key's path.")
   private String name;
@@ -54,14 +58,15 @@ final class KeyDisableCommand extends ManagerSubcommand {
 
   /** A misspelled name is disabled like any other, while the key that was meant keeps working. */
   private void requireListed(AppRoutes routes, AppLocks locks) {
-    List<JsonNode> rows;
+    JsonNode list;
     try {
-      rows = routes.call("keys/list").path("keys").valueStream().toList();
+      list = routes.call("keys/list");
     } catch (CallException e) {
       throw CommandException.unavailable(
           ("'" + name + "' is now locked, but 'nova-kms key list' failed, so the name may be")
               + " misspelled. Repeat this command, or add --unused if you are sure of the name");
     }
+    List<JsonNode> rows = list.path("keys").valueStream().toList();
     if (rows.stream().anyMatch(row -> !isSecret(row) && isMeant(nameOf(row), locks))) {
       return;
     }
@@ -70,6 +75,11 @@ final class KeyDisableCommand extends ManagerSubcommand {
             ? "It shows a secret, which stays readable. Delete that with 'nova-kms secret delete %s --app %s'"
                 .formatted(name, routes.app())
             : "If the name is misspelled, the key that you meant still works";
+    if (!new KeyUseText(list).hasNoGap() || KINDS.stream().anyMatch(list.path("cut")::has)) {
+      throw CommandException.unavailable(
+          ("'" + name + "' is now locked, but 'nova-kms key list' is incomplete, so the name")
+              + (" cannot be checked. " + remedy + ". Otherwise add --unused"));
+    }
     throw new CommandException(
         ExitCode.NOT_FOUND,
         ("'" + name + "' is now locked, but 'nova-kms key list' shows no signing or derived key")

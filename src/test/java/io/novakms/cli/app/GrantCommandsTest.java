@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.audit.AuditLog;
 import io.novakms.cli.DevApps;
+import io.novakms.cli.Output;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
+import io.novakms.devnet.AppClient;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.LogLines;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -175,6 +178,26 @@ class GrantCommandsTest {
     assertThat(app().run("grant", "revoke", "typo", "--app-keys", keys).status()).isEqualTo(4);
     assertThat(app().run("grant", "revoke", "typo", "--app", 2).status()).isEqualTo(4);
     app().run("grant", "revoke", "typo", "--app", 2, "--unused").ok();
+  }
+
+  @Test
+  void revokingANameThatACutListLacksIsUndecided() throws IOException {
+    ObjectNode terms = Output.object().put("valid_seconds", 60);
+    terms.set("holder", issue("model", "encrypt").get("holder"));
+    terms.putArray("allow").add("encrypt");
+    AppClient other = DevApps.app(cluster, 1);
+    String name = "";
+    // About 370 such names fill an app's list.
+    for (int i = 100; i < 500; i++) {
+      name = "g".repeat(125) + i;
+      other.call("POST", "/kms/grants/issue", Optional.of(terms.deepCopy().put("name", name)));
+    }
+
+    Result result = app().run("grant", "revoke", name, "--app", 3);
+
+    assertThat(result.status()).isEqualTo(3);
+    assertThat(result.err()).contains("now revoked", "is incomplete", "--unused");
+    app().run("grant", "revoke", name, "--app", 3, "--unused").ok();
   }
 
   @Test

@@ -3,12 +3,15 @@ package io.novakms.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.cli.DevApps;
+import io.novakms.cli.Output;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
+import io.novakms.devnet.AppClient;
 import io.novakms.testing.AuditLines;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands that set and lift locks, at the development node. */
 class LockCommandsTest {
@@ -26,7 +30,7 @@ class LockCommandsTest {
 
   @BeforeAll
   static void start() {
-    cluster = new DevSetup().withGenerations(2).start();
+    cluster = new DevSetup().withApps(2).withGenerations(2).start();
     owner = cluster.description().at("/owner/wallet").asString();
   }
 
@@ -131,6 +135,22 @@ class LockCommandsTest {
     assertThat(shell().run("derive", "walets").err()).contains("was disabled by");
     key("disable", "wallets:7").ok();
     key("disable", "wallets").ok();
+  }
+
+  @Test
+  void nameThatACutListLacksIsUnknown() {
+    AppClient other = DevApps.app(cluster, 1);
+    for (int i = 0; i < 20; i++) {
+      ObjectNode request = Output.object().put("path", i + "/" + "p".repeat(4_000));
+      other.call("POST", "/kms/derive", Optional.of(request));
+    }
+    other.call("POST", "/kms/derive", Optional.of(Output.object().put("path", "q".repeat(4_000))));
+
+    Result result = shell().run("key", "disable", "q".repeat(4_000), "--app", 3);
+
+    assertThat(result.status()).isEqualTo(3);
+    assertThat(result.err()).contains("now locked", "is incomplete", "--unused");
+    shell().run("key", "disable", "0/" + "p".repeat(4_000), "--app", 3).ok();
   }
 
   @Test
