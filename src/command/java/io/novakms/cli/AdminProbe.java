@@ -13,11 +13,6 @@ import java.util.Optional;
 
 /** Finds out whether a wallet administers apps, by requesting the names of their secrets. */
 record AdminProbe(ClusterOptions cluster) implements AdminCheck {
-  /**
-   * An attempt that meets a rate limit pauses for two seconds, so these outlast a minute's limit.
-   */
-  private static final int MAX_ATTEMPTS = 30;
-
   @Override
   public Map<AppId, Boolean> accepts(WalletKey key, List<AppId> apps) {
     if (apps.isEmpty()) {
@@ -39,23 +34,19 @@ record AdminProbe(ClusterOptions cluster) implements AdminCheck {
   /** Returns nothing after a refusal that anyone on the way could have written. */
   private Optional<Boolean> isAdmin(ClusterCaller caller, AppId app) {
 
-    for (int attempt = 1; ; attempt++) {
-      try {
-        caller.post("/apps/" + app + "/secrets/list", Output.object().put("limit", 1));
-        return Optional.of(true);
-      } catch (CallException e) {
-        if (e.provesNotAdmin()) {
-          return Optional.of(false);
-        }
-        if (e.status() == 403) {
-          cluster.progress(
-              "WARNING: no node proved the refusal for app " + app + ". " + e.getMessage());
-          return Optional.empty();
-        }
-        if (e.status() != 429 || attempt == MAX_ATTEMPTS) {
-          throw e;
-        }
+    try {
+      caller.post("/apps/" + app + "/secrets/list", Output.object().put("limit", 1));
+      return Optional.of(true);
+    } catch (CallException e) {
+      if (e.provesNotAdmin()) {
+        return Optional.of(false);
       }
+      if (e.status() == 403) {
+        cluster.progress(
+            "WARNING: no node proved the refusal for app " + app + ". " + e.getMessage());
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 }
