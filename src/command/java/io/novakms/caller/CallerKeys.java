@@ -13,7 +13,6 @@ import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.TeeKeys;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -28,7 +27,7 @@ public final class CallerKeys {
   private final Eip191 signatures;
   private final EnvelopeCipher cipher;
   private final ChannelCipher channelCipher;
-  private final SecureRandom random;
+
   private final CryptoProviders crypto;
   private final Optional<GrantToken> grant;
 
@@ -45,7 +44,6 @@ public final class CallerKeys {
     this.signatures = new Eip191(crypto);
     this.cipher = new EnvelopeCipher(crypto, keys.envelopeKeys());
     this.channelCipher = new ChannelCipher(crypto);
-    this.random = crypto.random();
   }
 
   /** Returns the wallet's address. */
@@ -105,14 +103,12 @@ public final class CallerKeys {
   }
 
   MlKem1024 newKem() {
-    return new MlKem1024(random);
+    return new MlKem1024(crypto.random());
   }
 
   /** Returns fresh random bytes. */
   byte[] random(int length) {
-    byte[] bytes = new byte[length];
-    random.nextBytes(bytes);
-    return bytes;
+    return crypto.randomBytes(length);
   }
 
   @Override

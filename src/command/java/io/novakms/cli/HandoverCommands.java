@@ -5,7 +5,6 @@ import static io.novakms.tool.Checks.require;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.RegistryCommands;
-import io.novakms.tool.ToolException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,10 +47,9 @@ final class HandoverCommands {
     @Override
     ObjectNode run(RegistryCommands commands) {
       if (cancel) {
-        if (app != null || receiver != null) {
-          throw new ToolException(
-              "--cancel withdraws all offers, and takes neither ADDRESS nor --app");
-        }
+        require(
+            app == null && receiver == null,
+            "--cancel withdraws all offers, and takes neither ADDRESS nor --app");
         return commands.cancelTransfer();
       }
       require(receiver != null, "ADDRESS is needed");

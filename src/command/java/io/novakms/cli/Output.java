@@ -14,16 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
  * output gets one JSON document on one line and nothing else. Text output never contains control
  * characters that a node or an app supplied.
  */
-public final class Output {
+public record Output(Shell shell, boolean isJson) {
   private static final String GAP = "  ";
-
-  private final Shell shell;
-  private final boolean isJson;
-
-  Output(Shell shell, boolean isJson) {
-    this.shell = shell;
-    this.isJson = isJson;
-  }
 
   /** Returns an empty JSON object for a result. */
   public static ObjectNode object() {
@@ -33,10 +25,6 @@ public final class Output {
   /** Returns the line {@code heading}, and below it the indented {@code items}. */
   public static List<String> listing(String heading, List<String> items) {
     return Stream.concat(Stream.of(heading), items.stream().map(item -> GAP + item)).toList();
-  }
-
-  public boolean isJson() {
-    return isJson;
   }
 
   /** Prints {@code json} if {@code --json} was given, and runs {@code text} otherwise. */

@@ -92,15 +92,16 @@ final class RegisterCommand extends RegistryCommand.Change {
     if (asNode && app.isPresent()) {
       throw new ToolException("--as-node can't be combined with --app");
     }
-    RegisterOptions options = new RegisterOptions(app, asNode, version, ifNew, force);
+    RegisterOptions options = new RegisterOptions(asNode, version, ifNew, force);
     if (identities != null) {
-      return commands.register(readIdentities(), options);
+      List<NewInstance> instances = readIdentities();
+      return commands.onApp(app, registry -> registry.register(instances, options));
     }
     if (node != null) {
-      return commands.registerNode(node, url, options);
+      return commands.onApp(app, registry -> registry.registerNode(node, url, options));
     }
     Optional<TeePublicKey> key = parsed("--tee-pubkey", teePubkey, TeePublicKey::parse);
-    return commands.registerWallet(instanceWallet, key, url, options);
+    return commands.onApp(app, one -> one.registerWallet(instanceWallet, key, url, options));
   }
 
   private List<NewInstance> readIdentities() {

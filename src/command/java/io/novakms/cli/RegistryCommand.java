@@ -2,21 +2,21 @@ package io.novakms.cli;
 
 import static io.novakms.tool.Checks.parsed;
 
+import io.novakms.config.TypedAddress;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.DeployOptions;
 import io.novakms.registrar.Ether;
 import io.novakms.registrar.OwnerOptions;
+import io.novakms.registrar.Registrations;
 import io.novakms.registrar.RegistryCommands;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.math.BigInteger;
 import java.net.URI;
-import java.net.URL;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -264,7 +264,7 @@ final class RegistryCommand {
     @Override
     ObjectNode run(RegistryCommands commands) {
       Optional<byte[]> image = parsed("--measurement", measurement, Measurements::codeMeasurement);
-      return commands.enroll(name, image, app, newApp, force);
+      return commands.onApp(app, registry -> registry.enroll(name, image, newApp, force));
     }
   }
 
@@ -284,7 +284,7 @@ final class RegistryCommand {
 
     @Override
     ObjectNode run(RegistryCommands commands) {
-      return commands.update(node, url, force);
+      return commands.onApp(Optional.empty(), registry -> registry.update(node, url, force));
     }
   }
 
@@ -298,7 +298,7 @@ final class RegistryCommand {
 
     @Override
     ObjectNode run(RegistryCommands commands) {
-      return commands.remove(instance);
+      return commands.onApp(Optional.empty(), registry -> registry.remove(instance));
     }
   }
 
@@ -326,7 +326,7 @@ final class RegistryCommand {
 
     @Override
     ObjectNode run(RegistryCommands commands) {
-      return commands.list(app);
+      return commands.onApp(app, Registrations::list);
     }
   }
 
@@ -367,11 +367,10 @@ final class RegistryCommand {
     @Override
     ObjectNode run(RegistryCommands commands) {
       BigInteger wei = Ether.parse(amount);
+      Optional<String> named = Optional.of(recipient).filter(text -> !text.equals("all"));
       Optional<Wallet> receiver =
-          recipient.equals("all")
-              ? Optional.empty()
-              : Optional.of(ClusterSettings.typed(recipient));
-      return commands.fund(receiver, wei, app);
+          parsed(recipient + " is not an address", () -> named.map(TypedAddress::parse));
+      return commands.onApp(app, registry -> registry.fund(receiver, wei));
     }
   }
 }

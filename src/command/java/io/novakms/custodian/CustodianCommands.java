@@ -6,6 +6,7 @@ import io.novakms.model.Measurement;
 import io.novakms.registry.VersionListing;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.NodeClient;
@@ -112,9 +113,9 @@ public final class CustodianCommands {
   /** Shows what a node proves, and returns whether that is its image and any required origin. */
   public boolean attest(NodeTarget target) {
     NodeClient node = new NodeClient(target.url(), orFromSettings(target.authorities()));
-    NodeClient.ReportedIdentity reported = node.status();
+    TeeIdentity reported = node.status();
     report.line("node", reported.wallet());
-    report.line("teePubkey", reported.key().hex());
+    report.line("teePubkey", reported.publicKey().hex());
     OriginProof origin = origin(target);
     return proof(target).show(node, reported).isPresent()
         && origin.showServedBy(node, reported.wallet());
@@ -148,8 +149,7 @@ public final class CustodianCommands {
   }
 
   private ImageProof proof(NodeTarget target) {
-    return new ImageProof(
-        new AttestationCheck(target.verifier(), crypto.random()), target.image(), report);
+    return new ImageProof(new AttestationCheck(target.verifier()), target.image(), report);
   }
 
   private OriginProof origin(NodeTarget target) {

@@ -2,6 +2,7 @@ package io.novakms.custodian;
 
 import io.novakms.attestation.Attestation;
 import io.novakms.model.Measurement;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.AttestationCheck.Proven;
 import io.novakms.tool.NodeClient;
@@ -28,7 +29,7 @@ record ImageProof(AttestationCheck check, Optional<Measurement> wanted, Report r
    * @throws ToolException if the node does not answer, its proof is invalid, or it does not prove
    *     the image that is wanted
    */
-  Optional<Attestation> show(NodeClient node, NodeClient.ReportedIdentity reported) {
+  Optional<Attestation> show(NodeClient node, TeeIdentity reported) {
     Optional<Proven> answer = check.inspect(node, reported);
     Optional<Attestation> proven = answer.filter(Proven::coversKey).map(Proven::attestation);
     if (answer.isEmpty()) {

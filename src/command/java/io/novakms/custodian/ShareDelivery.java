@@ -6,6 +6,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.peer.PeerHttp;
 import io.novakms.registry.Member;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyOrigins;
@@ -13,6 +14,7 @@ import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
 import io.novakms.secret.custody.ShareReceiver;
 import io.novakms.tee.Envelope;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -57,7 +59,7 @@ record ShareDelivery(
       if (objection.isPresent()) {
         throw notSent(objection.get());
       }
-      NodeClient.ReportedIdentity receiver = receiver();
+      TeeIdentity receiver = receiver();
       ShareReceiver hybrid = shareKeyOf(receiver);
       List<OriginRecord> origins = origin.showOf(copy, node);
       CustodyEntry entry = key.entryIn(copy.file());
@@ -67,7 +69,7 @@ record ShareDelivery(
       if (!agrees.getAsBoolean()) {
         throw notSent("not confirmed");
       }
-      return sendWith(origins, () -> offer(purpose, share, hybrid), receiver.key())
+      return sendWith(origins, () -> offer(purpose, share, hybrid), receiver.publicKey())
           .show(report, image.isRequired());
     } finally {
       share.destroy();
@@ -79,14 +81,14 @@ record ShareDelivery(
   }
 
   /** Returns the node's signed hybrid key. */
-  private ShareReceiver shareKeyOf(NodeClient.ReportedIdentity receiver) {
-    NodeClient.Content response = node.getContent(ShareReceiver.ROUTE);
+  private ShareReceiver shareKeyOf(TeeIdentity receiver) {
+    PeerHttp.Answer response = node.getContent(ShareReceiver.ROUTE);
     if (response.status() == NOT_FOUND) {
       throw notSent(
           "the node has no hybrid key for shares. Use a node of release 2.0.0 or later, whose"
               + " front passes %s on".formatted(ShareReceiver.ROUTE));
     }
-    if (!response.isGood()) {
+    if (response.status() != PeerHttp.Head.OK) {
       throw notSent(
           "the node answered %s with status %s. Try again"
               .formatted(ShareReceiver.ROUTE, response.status()));
@@ -94,26 +96,26 @@ record ShareDelivery(
     Eip191 signatures = new Eip191(CryptoProviders.available());
     ShareReceiver signed =
         ShareReceiver.verified(
-                node.json(response).body(), receiver.wallet(), receiver.key(), signatures)
+                node.json(response).body(), receiver.wallet(), receiver.publicKey(), signatures)
             .orElseThrow(() -> notSent("the node's wallet did not sign its key for shares"));
     report.line("sealing", "hybrid, for a key that the node's wallet signed");
     return signed;
   }
 
   /** Returns the node's identity, once the registry and the image have confirmed it. */
-  private NodeClient.ReportedIdentity receiver() {
-    NodeClient.ReportedIdentity reported = node.status();
+  private TeeIdentity receiver() {
+    TeeIdentity reported = node.status();
     Wallet wallet = reported.wallet();
     Member member =
         registry
             .node(wallet)
             .orElseThrow(() -> notSent("the registry does not vouch for " + wallet + " as a node"));
-    if (!isRegistered(reported.key(), member)) {
+    if (!isRegistered(reported.publicKey(), member)) {
       throw notSent("the node's teePubkey is not the one that the registry has");
     }
     report.line("node", wallet + ", instance " + member.instance().id());
     report.line("", "registered at " + Terminal.shown(member.instance().url()));
-    report.line("teePubkey", reported.key().hex() + " (as registered)");
+    report.line("teePubkey", reported.publicKey().hex() + " (as registered)");
     image.show(node, reported);
     return reported;
   }

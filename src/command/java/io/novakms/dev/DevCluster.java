@@ -81,7 +81,7 @@ public final class DevCluster implements AutoCloseable {
         directory.write(
             "cluster.env",
             ClusterSettings.text(
-                registry.url(),
+                List.of(registry.url()),
                 DevContracts.APP_REGISTRY,
                 DevContracts.KMS_REGISTRY,
                 Optional.of(DevContracts.KMS_APP)));

@@ -1,5 +1,7 @@
 package io.novakms.dev;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.crypto.MasterSecret;
 import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.tool.ToolException;
@@ -35,15 +37,11 @@ public record DevOptions(
    * @throws ToolException if a value is out of range
    */
   public DevOptions {
-    if (apps < 1 || apps > MAX_APPS) {
-      throw new ToolException("--apps must be from 1 to " + MAX_APPS);
-    }
+    require(apps >= 1 && apps <= MAX_APPS, "--apps must be from 1 to " + MAX_APPS);
     if (port < 0 || port > MAX_PORT - 1 - apps) {
       throw new ToolException("--port must be from 0 to " + (MAX_PORT - 1 - apps));
     }
-    if (seed.filter(String::isBlank).isPresent()) {
-      throw new ToolException("--seed must not be empty");
-    }
+    require(seed.filter(String::isBlank).isEmpty(), "--seed must not be empty");
     if (generations < 1 || generations > MasterSecret.MAX_GENERATION + 1) {
       throw new ToolException(
           "--generations must be from 1 to " + (MasterSecret.MAX_GENERATION + 1));

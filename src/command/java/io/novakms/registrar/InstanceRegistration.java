@@ -82,7 +82,7 @@ record InstanceRegistration(
       return Optional.of(new Step(added.wallet(), url, active.map(this::stop), register));
     }
     Instance known = active.get();
-    if (!added.identity().hasKeyOf(known) || !url.equals(kept)) {
+    if (!NodeIdentity.hasKey(known, added.key()) || !url.equals(kept)) {
       throw new ToolException(
           already(known)
               + ", with another key or URL: update changes those of a node. For an app, remove the"

@@ -2,9 +2,9 @@ package io.novakms.registrar;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
+import io.novakms.tool.Machine;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.net.URI;
@@ -66,7 +66,7 @@ record MemberUrls(Owner owner, OwnedContracts contracts, boolean isForced) {
   /** Returns the URL as nodes read it, or nothing if they can't use it. */
   private static Optional<URI> normalized(String url) {
     try {
-      return Optional.of(new UrlPolicy(false, true).check(url));
+      return Optional.of(Machine.ANY_URL.check(url));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -11,8 +11,4 @@ import java.util.Optional;
  * @param key its P-384 public key
  * @param url where it listens; if empty, a wallet that moves to another version keeps its URL
  */
-public record NewInstance(Wallet wallet, TeePublicKey key, Optional<String> url) {
-  NodeIdentity identity() {
-    return new NodeIdentity(wallet, key);
-  }
-}
+public record NewInstance(Wallet wallet, TeePublicKey key, Optional<String> url) {}

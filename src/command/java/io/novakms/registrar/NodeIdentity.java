@@ -6,7 +6,9 @@ import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.peer.PeerHttp;
 import io.novakms.registry.Instance;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -16,13 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Who a node is, by its own proof.
- *
- * @param wallet its TEE's wallet, which signed a nonce just now
- * @param key its teePubkey, which that signature covers
- */
-record NodeIdentity(Wallet wallet, TeePublicKey key) {
+/** Finds out who a node is, by its own proof. */
+final class NodeIdentity {
   private static final int NONCE_BYTES = 32;
 
   /** What a node without the route answers while it serves. */
@@ -30,6 +27,8 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
 
   /** A closed native node answers this to any path. So does a Java node whose TEE is busy. */
   private static final int UNAVAILABLE = 503;
+
+  private NodeIdentity() {}
 
   /**
    * Asks {@code node}, whose answer counts only where its wallet signed it for this very question.
@@ -39,15 +38,13 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
    * @param isRegistered whether the registry has an active instance with exactly these keys
    * @throws ToolException where it does not answer so
    */
-  static NodeIdentity prove(
-      NodeClient node, Predicate<NodeIdentity> isRegistered, Consumer<String> warn) {
+  static TeeIdentity prove(
+      NodeClient node, Predicate<TeeIdentity> isRegistered, Consumer<String> warn) {
     CryptoProviders crypto = CryptoProviders.available();
-    byte[] random = new byte[NONCE_BYTES];
-    crypto.random().nextBytes(random);
-    String nonce = Hex.encode(random);
-    NodeClient.Content content = node.getContent("/identity?nonce=" + nonce);
+    String nonce = Hex.encode(crypto.randomBytes(NONCE_BYTES));
+    PeerHttp.Answer content = node.getContent("/identity?nonce=" + nonce);
     if (WITHOUT_ROUTE.contains(content.status()) || content.status() == UNAVAILABLE) {
-      Optional<NodeIdentity> reported = reportedByNativeNode(node);
+      Optional<TeeIdentity> reported = reportedByNativeNode(node);
       if (reported.isPresent()) {
         warn.accept(
             "/identity answered HTTP "
@@ -70,16 +67,15 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
     return checked(nonce, answer.body(), crypto);
   }
 
-  /** Returns whether {@code instance} is registered with this teePubkey. */
-  boolean hasKeyOf(Instance instance) {
+  /** Returns whether {@code instance} is registered with {@code key}. */
+  static boolean hasKey(Instance instance, TeePublicKey key) {
     return instance.teePublicKey().replaceFirst("^0x", "").equalsIgnoreCase(key.hex());
   }
 
   /** A registered node signs no more proofs, so its keys count only if the registry has them. */
-  private static NodeIdentity ofRegisteredNode(
-      NodeClient node, Predicate<NodeIdentity> isRegistered, Consumer<String> warn) {
-    NodeClient.ReportedIdentity reported = node.status();
-    NodeIdentity identity = new NodeIdentity(reported.wallet(), reported.key());
+  private static TeeIdentity ofRegisteredNode(
+      NodeClient node, Predicate<TeeIdentity> isRegistered, Consumer<String> warn) {
+    TeeIdentity identity = node.status();
     if (!isRegistered.test(identity)) {
       throw new ToolException(
           "the node says that it is registered already, but this registry has no active instance"
@@ -92,22 +88,21 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
   /**
    * Returns the keys in {@code /status}, unless it is that of a node that has {@code /identity}.
    */
-  private static Optional<NodeIdentity> reportedByNativeNode(NodeClient node) {
+  private static Optional<TeeIdentity> reportedByNativeNode(NodeClient node) {
     try {
       NodeClient.Answer status = node.get("/status");
       // Every release of this project reports its incarnation, and native nodes do not.
       if (status.body().path("node").has("life")) {
         return Optional.empty();
       }
-      NodeClient.ReportedIdentity reported = node.identityIn(status);
-      return Optional.of(new NodeIdentity(reported.wallet(), reported.key()));
+      return Optional.of(node.identityIn(status));
     } catch (ToolException e) {
       // The caller reports the response of /identity.
       return Optional.empty();
     }
   }
 
-  private static NodeIdentity checked(String nonce, ObjectNode reported, CryptoProviders crypto) {
+  private static TeeIdentity checked(String nonce, ObjectNode reported, CryptoProviders crypto) {
     try {
       Wallet wallet = Wallet.parse(reported.path("tee_wallet").asString(""));
       TeePublicKey key = TeePublicKey.parse(reported.path("tee_pubkey").asString(""));
@@ -115,7 +110,7 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
       Wallet signer =
           new Eip191(crypto).recover(statement, reported.path("signature").asString(""));
       if (signer.equals(wallet)) {
-        return new NodeIdentity(wallet, key);
+        return new TeeIdentity(wallet, key);
       }
     } catch (IllegalArgumentException | KmsException e) {
       // Told below, like a signature of another wallet.

@@ -1,20 +1,14 @@
 package io.novakms.registrar;
 
-import io.novakms.model.AppId;
 import java.util.Optional;
 
 /**
  * The options of {@code register} that apply to all instances of one run.
  *
- * @param app their app; empty for the KMS
  * @param isNode whether the user has stated that a typed wallet belongs to a node
  * @param version the id or name of their version; empty for the newest
  * @param acceptsRegistered whether an instance may be registered already
  * @param isForced whether a node may get the URL of another member
  */
 public record RegisterOptions(
-    Optional<AppId> app,
-    boolean isNode,
-    Optional<String> version,
-    boolean acceptsRegistered,
-    boolean isForced) {}
+    boolean isNode, Optional<String> version, boolean acceptsRegistered, boolean isForced) {}

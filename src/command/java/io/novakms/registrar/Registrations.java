@@ -8,6 +8,7 @@ import io.novakms.registrar.Account.Receipt;
 import io.novakms.registry.AppStatus;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.AppEntry;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.NodeClient;
@@ -26,13 +27,17 @@ import tools.jackson.databind.node.ArrayNode;
  *
  * @param namedApp the app to work on; empty for the KMS's own
  */
-record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> namedApp) {
+public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> namedApp) {
   private static final int MEASUREMENT_BYTES = 32;
   private static final int VERSION_TOPIC = 2;
   private static final String BY_ATTESTATION =
       "The platform registers each instance by its attestation, when it deploys it";
 
-  void enroll(String name, Optional<byte[]> image, boolean isNewApp, boolean isForced) {
+  /**
+   * Enrolls a version of the app, or of a new app that is also called {@code name}. If forced, the
+   * new app may get another app's name.
+   */
+  public void enroll(String name, Optional<byte[]> image, boolean isNewApp, boolean isForced) {
     byte[] measurement = image.orElseGet(() -> new byte[MEASUREMENT_BYTES]);
     requireOwner("The platform enrolls each version that it builds");
     Optional<AppId> existing = isNewApp ? unfinishedApp(name) : Optional.of(app());
@@ -126,15 +131,15 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
   }
 
   /** Registers a running node, which proves its keys. */
-  void registerNode(URI node, Optional<URI> url, RegisterOptions options) {
+  public void registerNode(URI node, Optional<URI> url, RegisterOptions options) {
     requireOwner(BY_ATTESTATION);
-    NodeIdentity identity = proven(node);
+    TeeIdentity identity = proven(node);
     Optional<String> registered = Optional.of(registeredUrl(node, url));
-    add(List.of(new NewInstance(identity.wallet(), identity.key(), registered)), options);
+    add(List.of(new NewInstance(identity.wallet(), identity.publicKey(), registered)), options);
   }
 
   /** Registers an instance whose keys the user has typed. */
-  void registerWallet(
+  public void registerWallet(
       Optional<Wallet> typed,
       Optional<TeePublicKey> key,
       Optional<URI> url,
@@ -153,8 +158,8 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
     add(List.of(new NewInstance(wallet, known, url.map(URI::toString))), options);
   }
 
-  /** Registers instances whose keys the caller has read. */
-  void register(List<NewInstance> instances, RegisterOptions options) {
+  /** Registers {@code instances}, which must have different wallets, with one confirmation. */
+  public void register(List<NewInstance> instances, RegisterOptions options) {
     requireOwner(BY_ATTESTATION);
     add(instances, options);
   }
@@ -180,9 +185,10 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
     }
   }
 
-  void update(URI node, Optional<URI> newUrl, boolean isForced) {
+  /** Updates the record of {@code node}. If forced, it may get another member's URL. */
+  public void update(URI node, Optional<URI> newUrl, boolean isForced) {
     requireOwner(BY_ATTESTATION);
-    NodeIdentity identity = proven(node);
+    TeeIdentity identity = proven(node);
     Instance known = registered(identity.wallet());
     String url = registeredUrl(node, newUrl);
     new MemberUrls(owner, contracts(), isForced)
@@ -190,10 +196,11 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
     change(
         identity.wallet(),
         "change instance " + known.id() + " from " + Terminal.shown(known.url()) + " to " + url,
-        OwnerCalls.updateInstance(known.id(), url, identity.key()));
+        OwnerCalls.updateInstance(known.id(), url, identity.publicKey()));
   }
 
-  void remove(Wallet wallet) {
+  /** Stops the instance of {@code wallet}, whatever its app is. */
+  public void remove(Wallet wallet) {
     Instance known = registered(wallet);
     String where = known.url().isBlank() ? "" : " at " + Terminal.shown(known.url());
     String what = "end the membership of instance " + known.id() + where;
@@ -220,7 +227,7 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
   }
 
   /** Sends {@code wei} to {@code receiver}, or to each active instance if that is empty. */
-  void fund(Optional<Wallet> receiver, BigInteger wei) {
+  public void fund(Optional<Wallet> receiver, BigInteger wei) {
     List<Wallet> wallets = receiver.map(List::of).orElseGet(this::members);
     List<Change> payments =
         wallets.stream()
@@ -245,13 +252,14 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
     return members;
   }
 
-  private NodeIdentity proven(URI url) {
+  private TeeIdentity proven(URI url) {
     NodeClient node = new NodeClient(url, owner.authorities());
     return NodeIdentity.prove(node, this::isRegistered, text -> owner.explain("WARNING", text));
   }
 
-  private boolean isRegistered(NodeIdentity identity) {
-    return active(identity.wallet()).filter(identity::hasKeyOf).isPresent();
+  private boolean isRegistered(TeeIdentity identity) {
+    Optional<Instance> known = active(identity.wallet());
+    return known.isPresent() && NodeIdentity.hasKey(known.get(), identity.publicKey());
   }
 
   private void change(Wallet wallet, String what, String data) {
@@ -260,7 +268,8 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
     }
   }
 
-  void list() {
+  /** Shows the contracts and the app's instances. */
+  public void list() {
     List<Instance> instances = contracts().instances(app());
     addNodes(instances);
     owner.result().putArray("instances");
@@ -270,7 +279,7 @@ record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> named
     owner.line("", "KMSRegistry " + owned(cluster.kmsRegistry()));
     Optional<String> hash = contracts().masterSecretHash().map(Object::toString);
     owner.line("secret", hash.orElse("none yet: the first node that opens sets its hash"));
-    BigInteger version = contracts().latestVersion(app());
+    BigInteger version = contracts().app(app()).latestVersionId();
     owner.line(
         "app",
         app() + (version.signum() == 0 ? ", no version yet: enroll one" : ", version " + version));

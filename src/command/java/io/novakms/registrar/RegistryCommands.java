@@ -2,13 +2,11 @@ package io.novakms.registrar;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,56 +39,9 @@ public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterS
     return run(owner -> new AppBinding(owner, cluster, acceptsUnlinked).run(app, settingsFile));
   }
 
-  /**
-   * Enrolls a version of {@code app}, or of a new app that is also called {@code name}. If forced,
-   * the new app may get another app's name.
-   */
-  public ObjectNode enroll(
-      String name,
-      Optional<byte[]> measurement,
-      Optional<AppId> app,
-      boolean isNewApp,
-      boolean isForced) {
-    return onApp(app, registry -> registry.enroll(name, measurement, isNewApp, isForced));
-  }
-
-  /** Registers {@code instances}, which must have different wallets, with one confirmation. */
-  public ObjectNode register(List<NewInstance> instances, RegisterOptions how) {
-    return onApp(how.app(), registry -> registry.register(instances, how));
-  }
-
-  /** Registers the running {@code node}, under {@code url} if others reach it there. */
-  public ObjectNode registerNode(URI node, Optional<URI> url, RegisterOptions how) {
-    return onApp(how.app(), registry -> registry.registerNode(node, url, how));
-  }
-
-  /**
-   * Registers {@code wallet}, and refuses if it is missing. It needs no {@code key} if it moves to
-   * another version.
-   */
-  public ObjectNode registerWallet(
-      Optional<Wallet> wallet, Optional<TeePublicKey> key, Optional<URI> url, RegisterOptions how) {
-    return onApp(how.app(), registry -> registry.registerWallet(wallet, key, url, how));
-  }
-
-  /** Updates the record of {@code node}. If forced, it may get another member's URL. */
-  public ObjectNode update(URI node, Optional<URI> url, boolean isForced) {
-    return onApp(Optional.empty(), registry -> registry.update(node, url, isForced));
-  }
-
-  /** Stops the instance of {@code wallet}, whatever its app is. */
-  public ObjectNode remove(Wallet wallet) {
-    return onApp(Optional.empty(), registry -> registry.remove(wallet));
-  }
-
-  /** Sends {@code wei} to {@code receiver}, or else to each active instance of {@code app}. */
-  public ObjectNode fund(Optional<Wallet> receiver, BigInteger wei, Optional<AppId> app) {
-    return onApp(app, registry -> registry.fund(receiver, wei));
-  }
-
-  /** Shows the contracts and the instances of {@code app}. */
-  public ObjectNode list(Optional<AppId> app) {
-    return onApp(app, Registrations::list);
+  /** Runs {@code work} on the versions and instances of {@code app}. */
+  public ObjectNode onApp(Optional<AppId> app, Consumer<Registrations> work) {
+    return run(owner -> work.accept(new Registrations(owner, cluster, app)));
   }
 
   /** Shows every app, or {@code only} one, with its versions and instances. */
@@ -141,10 +92,6 @@ public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterS
 
   private OwnedContracts contracts(Owner owner) {
     return owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
-  }
-
-  private ObjectNode onApp(Optional<AppId> app, Consumer<Registrations> work) {
-    return run(owner -> work.accept(new Registrations(owner, cluster, app)));
   }
 
   private ObjectNode run(Consumer<Owner> work) {

@@ -9,14 +9,15 @@ import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.Wallet;
-import java.security.SecureRandom;
+import io.novakms.peer.PeerHttp;
+import io.novakms.tee.TeeIdentity;
 import java.util.Arrays;
 import java.util.Optional;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Has a node prove which image runs in its enclave, and that its keys belong to that image. */
-public final class AttestationCheck {
+public record AttestationCheck(AttestationVerifier verifier) {
   /** Why the key of a node that sends no signature is not trusted, and what to do. */
   public static final String UNSIGNED_KEY =
       "the node's wallet did not sign its teePubkey, so the key may be an outsider's. Check the"
@@ -28,10 +29,6 @@ public final class AttestationCheck {
   private static final int NONCE_BYTES = 32;
   private static final int NOT_FOUND = 404;
 
-  private final AttestationVerifier verifier;
-  private final SecureRandom random;
-  private final Eip191 signatures = new Eip191(CryptoProviders.available());
-
   /**
    * What a node has proven.
    *
@@ -41,12 +38,6 @@ public final class AttestationCheck {
   public record Proven(Attestation attestation, boolean coversKey) {}
 
   private record Response(Attestation attestation, Optional<String> keySignature) {}
-
-  /** Checks proofs with {@code verifier}. */
-  public AttestationCheck(AttestationVerifier verifier, SecureRandom random) {
-    this.verifier = verifier;
-    this.random = random;
-  }
 
   /** Returns the verifier for the value of {@code --root}, which by default is AWS's root. */
   public static AttestationVerifier verifier(Optional<String> root) {
@@ -59,7 +50,7 @@ public final class AttestationCheck {
    * @return what it proves; empty if it is not in an enclave
    * @throws ToolException if it does not answer, or its proof is invalid or incomplete
    */
-  public Optional<Attestation> ask(NodeClient node, NodeClient.ReportedIdentity reported) {
+  public Optional<Attestation> ask(NodeClient node, TeeIdentity reported) {
     Optional<Proven> proven = inspect(node, reported);
     if (proven.isPresent() && !proven.get().coversKey()) {
       throw new ToolException(UNSIGNED_KEY);
@@ -68,7 +59,7 @@ public final class AttestationCheck {
   }
 
   /** As {@link #ask}, but reports a node that does not sign its key instead of refusing it. */
-  public Optional<Proven> inspect(NodeClient node, NodeClient.ReportedIdentity reported) {
+  public Optional<Proven> inspect(NodeClient node, TeeIdentity reported) {
     return fetch(node, reported.wallet()).map(response -> withKey(response, reported));
   }
 
@@ -80,10 +71,11 @@ public final class AttestationCheck {
     return fetch(node, wallet).map(Response::attestation);
   }
 
-  private Proven withKey(Response response, NodeClient.ReportedIdentity reported) {
-    EnclaveKey statement = EnclaveKey.registered(reported.key());
+  private Proven withKey(Response response, TeeIdentity reported) {
+    EnclaveKey statement = EnclaveKey.registered(reported.publicKey());
+    Eip191 signatures = new Eip191(CryptoProviders.available());
     Optional<String> signature = response.keySignature();
-    if (!response.attestation().publicKey().equals(Optional.of(reported.key()))
+    if (!response.attestation().publicKey().equals(Optional.of(reported.publicKey()))
         || signature.isPresent()
             && !statement.isSignedBy(reported.wallet(), signature.get(), signatures)) {
       throw new ToolException(OTHER_KEYS);
@@ -92,14 +84,13 @@ public final class AttestationCheck {
   }
 
   private Optional<Response> fetch(NodeClient node, Wallet wallet) {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
+    byte[] nonce = CryptoProviders.available().randomBytes(NONCE_BYTES);
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("nonce", nonce);
-    NodeClient.Content answer = node.postForContent(PATH, request);
+    PeerHttp.Answer answer = node.postForContent(PATH, request);
     if (answer.status() == NOT_FOUND) {
       return Optional.empty();
     }
-    if (!answer.isGood()) {
+    if (answer.status() != PeerHttp.Head.OK) {
       throw new ToolException(
           "the node did not prove which image it runs: it answered with HTTP status "
               + answer.status()
@@ -107,7 +98,7 @@ public final class AttestationCheck {
     }
     return Optional.of(
         new Response(
-            verified(answer.bytes(), nonce, wallet), answer.head().header(EnclaveKey.HEADER)));
+            verified(answer.body(), nonce, wallet), answer.head().header(EnclaveKey.HEADER)));
   }
 
   private Attestation verified(byte[] document, byte[] nonce, Wallet wallet) {

@@ -62,11 +62,6 @@ public final class ClusterSettings {
             .orElse("name the cluster's settings file with --settings FILE"));
   }
 
-  /** Returns the content of the settings file of a cluster with one provider. */
-  public static String text(URI rpc, Wallet appRegistry, Wallet kmsRegistry, Optional<AppId> app) {
-    return text(List.of(rpc), appRegistry, kmsRegistry, app);
-  }
-
   /** Returns the content of a cluster's settings file; {@code app} is empty until it exists. */
   public static String text(
       List<URI> providers, Wallet appRegistry, Wallet kmsRegistry, Optional<AppId> app) {
@@ -144,15 +139,6 @@ public final class ClusterSettings {
    */
   public boolean isStrict() {
     return safeguards.isStrict();
-  }
-
-  /**
-   * Parses an address from the command line.
-   *
-   * @throws ToolException if {@code text} is not an address
-   */
-  public static Wallet typed(String text) {
-    return parsed(text + " is not an address", () -> TypedAddress.parse(text));
   }
 
   private <T> T get(String name, Function<String, T> parser) {

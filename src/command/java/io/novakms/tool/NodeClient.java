@@ -9,6 +9,7 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.wiring.World;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,34 +31,16 @@ public final class NodeClient {
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final Duration WHOLE = Duration.ofSeconds(30);
   private static final int MOST_BYTES = 2 << 20;
-  private static final int OK = 200;
 
   private final URI base;
   private final Optional<Path> authorities;
   private final World world;
 
-  /** What a node reports of itself. */
-  public record ReportedIdentity(Wallet wallet, TeePublicKey key) {}
-
   /** What a node answered: the status, the body, and the request's id as it ends a message. */
   public record Answer(int status, ObjectNode body, String requestLabel) {
     /** Whether the node did it. */
     public boolean isGood() {
-      return status == OK;
-    }
-  }
-
-  /** What a node answered, which need not be JSON. */
-  @SuppressWarnings("ArrayRecordComponent")
-  public record Content(PeerHttp.Head head, byte[] bytes) {
-    /** Returns the HTTP status. */
-    public int status() {
-      return head.status();
-    }
-
-    /** Whether the node did it. */
-    public boolean isGood() {
-      return status() == OK;
+      return status == PeerHttp.Head.OK;
     }
   }
 
@@ -79,15 +62,15 @@ public final class NodeClient {
    *
    * @throws ToolException where it does not say
    */
-  public ReportedIdentity status() {
+  public TeeIdentity status() {
     return identityIn(get("/status"));
   }
 
   /** As {@link #status}, for a response of {@code /status} that the caller already has. */
-  public ReportedIdentity identityIn(Answer answer) {
+  public TeeIdentity identityIn(Answer answer) {
     try {
       ObjectNode body = answer.body();
-      return new ReportedIdentity(
+      return new TeeIdentity(
           Wallet.parse(body.at("/node/tee_wallet").asString("")),
           TeePublicKey.parse(body.at("/node/tee_pubkey").asString("")));
     } catch (IllegalArgumentException e) {
@@ -101,7 +84,7 @@ public final class NodeClient {
   }
 
   /** Asks for {@code path}, whose response need not be JSON. */
-  public Content getContent(String path) {
+  public PeerHttp.Answer getContent(String path) {
     return send(PeerHttp.Request.get(URI.create(base + path)));
   }
 
@@ -111,7 +94,7 @@ public final class NodeClient {
   }
 
   /** Posts {@code body} to {@code path}, whose answer is no JSON. */
-  public Content postForContent(String path, ObjectNode body) {
+  public PeerHttp.Answer postForContent(String path, ObjectNode body) {
     return send(
         new PeerHttp.Request(
             URI.create(base + path),
@@ -124,25 +107,23 @@ public final class NodeClient {
    *
    * @throws ToolException if it is not a JSON object
    */
-  public Answer json(Content content) {
+  public Answer json(PeerHttp.Answer content) {
     try {
       return new Answer(
           content.status(),
-          StrictJson.object(new ByteArrayInputStream(content.bytes())),
+          StrictJson.object(new ByteArrayInputStream(content.body())),
           RequestIds.label(content.head()));
     } catch (IOException | KmsException e) {
       throw new ToolException(base + " did not answer with JSON: is it a node?");
     }
   }
 
-  private Content send(PeerHttp.Request request) {
+  private PeerHttp.Answer send(PeerHttp.Request request) {
     KmsConfig.Peers settings = new KmsConfig.Peers(WHOLE, true, authorities, CONNECT, WHOLE);
     try (PeerHttp http = world.peers().open(settings, Machine.ANY_URL)) {
-      PeerHttp.Answer answer =
-          world
-              .scheduler()
-              .await(http.send(request, WHOLE, head -> MOST_BYTES), WHOLE.plus(CONNECT));
-      return new Content(answer.head(), answer.body());
+      return world
+          .scheduler()
+          .await(http.send(request, WHOLE, head -> MOST_BYTES), WHOLE.plus(CONNECT));
     } catch (ExecutionException e) {
       throw new ToolException(
           base

@@ -9,6 +9,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.model.Measurement;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.peer.PeerHttp;
 import java.math.BigInteger;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,11 +81,11 @@ public record OriginCheck(AttestationVerifier verifier, List<Measurement> images
   /** Returns the source that asks {@code node}. A native node has no records. */
   public static Source at(NodeClient node) {
     return hash -> {
-      NodeClient.Content response = node.getContent("/.well-known/secret-origin?hash=" + hash);
+      PeerHttp.Answer response = node.getContent("/.well-known/secret-origin?hash=" + hash);
       if (response.status() == NOT_FOUND) {
         return Optional.empty();
       }
-      if (!response.isGood()) {
+      if (response.status() != PeerHttp.Head.OK) {
         throw new ToolException(
             "a node answered with HTTP status "
                 + response.status()

@@ -103,11 +103,6 @@ public final class OwnedContracts {
     return new BigInteger(hash).signum() == 0 ? Optional.empty() : Optional.of(SecretHash.of(hash));
   }
 
-  /** How many versions {@code app} has; they count from one. */
-  public BigInteger latestVersion(AppId app) {
-    return app(app).latestVersionId();
-  }
-
   /** Returns the newest version of {@code app} that is called {@code name}. */
   public Optional<BigInteger> versionNamed(AppId app, String name) {
     int index =

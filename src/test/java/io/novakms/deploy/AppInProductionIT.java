@@ -11,6 +11,7 @@ import io.novakms.devnet.DevChain;
 import io.novakms.tool.ClusterSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,7 @@ class AppInProductionIT {
         Files.writeString(
             directory.resolve("cluster.env"),
             ClusterSettings.text(
-                anvil.url(),
+                List.of(anvil.url()),
                 chain.appRegistry().address(),
                 chain.kmsRegistry().address(),
                 Optional.of(chain.kmsAppId())));

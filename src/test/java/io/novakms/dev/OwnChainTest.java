@@ -262,7 +262,7 @@ class OwnChainTest {
     Files.writeString(
         file("cluster.env"),
         ClusterSettings.text(
-            anvil.url(), Members.wallet(1), Members.wallet(2), Optional.of(AppId.of(1))));
+            List.of(anvil.url()), Members.wallet(1), Members.wallet(2), Optional.of(AppId.of(1))));
     assertThat(init().err()).contains("chain_before_shanghai");
   }
 

@@ -11,6 +11,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
+import io.novakms.peer.PeerHttp;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.tool.NodeClient;
@@ -199,10 +200,10 @@ class StrictOriginIT {
   }
 
   private void download(DevnetNode node, String route) throws IOException {
-    NodeClient.Content copy =
+    PeerHttp.Answer copy =
         new NodeClient(node.url(), Optional.of(devnet.certificateAuthority().file()))
             .getContent(route);
-    Files.write(files.resolve("custody.json"), copy.bytes());
+    Files.write(files.resolve("custody.json"), copy.body());
   }
 
   private Result attest(DevnetNode node, EnclaveImage image, Object... more) {

@@ -18,6 +18,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -104,7 +105,7 @@ class SavedRegistryFilesTest {
       @ForAll SavedText.Encoding encoding)
       throws IOException {
     StringBuilder text = new StringBuilder();
-    ClusterSettings.text(RPC, APPS, SECRETS, Optional.of(APP))
+    ClusterSettings.text(List.of(RPC), APPS, SECRETS, Optional.of(APP))
         .lines()
         .forEach(line -> text.append(typing.change.apply(line)).append('\n'));
     Path file = save("cluster.env", text.toString(), changes, encoding);

@@ -16,11 +16,11 @@ import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.testing.HttpsFront;
 import io.novakms.testing.HttpsFront.Call;
 import io.novakms.testing.HttpsFront.Reply;
 import io.novakms.tool.NodeClient;
-import io.novakms.tool.NodeClient.ReportedIdentity;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -120,14 +120,14 @@ final class Platform {
   }
 
   private Node listed(URI plain, CapsuleEmulator capsule) throws IOException {
-    ReportedIdentity identity =
+    TeeIdentity identity =
         await()
             .atMost(PATIENCE)
             .pollDelay(Duration.ZERO)
             .ignoreException(ToolException.class)
             .until(new NodeClient(plain, Optional.empty())::status, Objects::nonNull);
     Wallet wallet = identity.wallet();
-    TeePublicKey key = identity.key();
+    TeePublicKey key = identity.publicKey();
     URI url = front(call -> call.forwardTo(plain)).url();
     chain.fund(wallet, DevChain.ONE_ETHER);
     BigInteger instance = register(chain.kmsAppId(), wallet, url, key);

@@ -14,7 +14,6 @@ import io.novakms.crypto.ClientCiphertexts;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.policy.Policy;
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -27,9 +26,9 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
 
   /** Encrypts in format 2, with the latest generation. */
   byte[] encrypt(byte[] plaintext, String associatedData, Optional<ErasableKey> erasable) {
-    ClientCiphertexts ciphertexts = new ClientCiphertexts(CryptoProviders.quickToLoad());
-    byte[] random = new byte[CiphertextHeader.SALT_BYTES];
-    new SecureRandom().nextBytes(random);
+    CryptoProviders crypto = CryptoProviders.quickToLoad();
+    ClientCiphertexts ciphertexts = new ClientCiphertexts(crypto);
+    byte[] random = crypto.randomBytes(CiphertextHeader.SALT_BYTES);
     byte[] place = associatedData.getBytes(UTF_8);
     byte[] salt = ciphertexts.salt(random, plaintext, place);
     if (nodes.keys().grant().isPresent()) {

@@ -39,10 +39,9 @@ record EnclaveFile(
    */
   static EnclaveFile read(Path path) {
     ByteBuffer file = map(path);
-    if (file.limit() < HEADER_BYTES || file.getInt(0) != MAGIC) {
-      throw new ToolException(
-          path + " is not an enclave image file. Copy /enclave/application.eif out of the image");
-    }
+    require(
+        file.limit() >= HEADER_BYTES && file.getInt(0) == MAGIC,
+        path + " is not an enclave image file. Copy /enclave/application.eif out of the image");
     List<Short> types = new ArrayList<>();
     List<ByteBuffer> sections = new ArrayList<>();
     file.position(HEADER_BYTES);
@@ -57,10 +56,9 @@ record EnclaveFile(
       }
       file.position(header + SECTION_HEADER_BYTES + (int) size);
     }
-    if (!types.equals(MEASURED)) {
-      throw new ToolException(
-          path + " must have a kernel, a command line and two ramdisks, as Capsule builds it");
-    }
+    require(
+        types.equals(MEASURED),
+        path + " must have a kernel, a command line and two ramdisks, as Capsule builds it");
     return new EnclaveFile(sections.get(0), sections.get(1), sections.get(2), sections.get(3));
   }
 

@@ -60,21 +60,18 @@ public final class GrantRevokeCommand extends ManagerSubcommand {
   /** A misspelled name is revoked like any other, while the grant that was meant keeps working. */
   private void requireListed(LockReport report) {
     if (!report.json().has("listed")) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
-          ("'"
-                  + name
-                  + "' is now revoked, but 'nova-kms key list' is incomplete, so the name cannot")
-              + " be checked. If it is misspelled, the grant that you meant still works. Otherwise"
-              + " add --unused");
+      throw CommandException.unavailable(
+          ("'%s' is now revoked, but 'nova-kms key list' is incomplete, so the name cannot"
+                  + " be checked. If it is misspelled, the grant that you meant still works. Otherwise"
+                  + " add --unused")
+              .formatted(name));
     }
     if (!report.json().path("listed").booleanValue(false)) {
       throw new CommandException(
           ExitCode.NOT_FOUND,
-          ("'"
-                  + name
-                  + "' is now revoked, but 'nova-kms key list' shows no such grant. If the name")
-              + " is misspelled, the grant that you meant still works. Otherwise add --unused");
+          ("'%s' is now revoked, but 'nova-kms key list' shows no such grant. If the name"
+                  + " is misspelled, the grant that you meant still works. Otherwise add --unused")
+              .formatted(name));
     }
   }
 }

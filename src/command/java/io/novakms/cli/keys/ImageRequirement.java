@@ -4,7 +4,6 @@ import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.CommandException;
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Measurement;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.Measurements;
@@ -25,11 +24,7 @@ import java.util.stream.Stream;
  * @param origin accepts the same images, and those of {@code --origin-measurement}
  * @param authorities additional certificate authorities for TLS
  */
-record ImageRequirement(
-    List<Measurement> images,
-    AttestationCheck check,
-    OriginCheck origin,
-    Optional<Path> authorities) {
+record ImageRequirement(List<Measurement> images, OriginCheck origin, Optional<Path> authorities) {
   /** A member and the accepted image that it has proven. */
   record Witness(NodeAddress node, Measurement image) {}
 
@@ -47,8 +42,7 @@ record ImageRequirement(
     List<Measurement> running = measurements.stream().map(Measurements::image).toList();
     List<Measurement> all =
         Stream.concat(running.stream(), earlier.stream().map(Measurements::image)).toList();
-    AttestationCheck check = new AttestationCheck(verifier, CryptoProviders.available().random());
-    return new ImageRequirement(running, check, new OriginCheck(verifier, all), authorities);
+    return new ImageRequirement(running, new OriginCheck(verifier, all), authorities);
   }
 
   /** Checks the origin of every generation from that of {@code key} to that of the cluster key. */
@@ -67,6 +61,7 @@ record ImageRequirement(
    * @throws CommandException UNAVAILABLE if none does and a member was silent, else REFUSED
    */
   Witness findAmong(Endorsements endorsements) {
+    AttestationCheck check = new AttestationCheck(origin.verifier());
     List<String> reasons = new ArrayList<>();
     for (NodeAddress node : endorsements.supporters()) {
       try {

@@ -142,10 +142,9 @@ final class LockWarnings {
     exits.forEach(rule -> HeldTokens.transferredBy(rule).forEach(locked::remove));
     for (String token : locked) {
       warnings.add(
-          ("There is no way out for the token "
-                  + token
-                  + ", which the key holds. Add a rule without")
-              + " a nonce limit that transfers it to a recovery address.");
+          ("There is no way out for the token %s, which the key holds. Add a rule without"
+                  + " a nonce limit that transfers it to a recovery address.")
+              .formatted(token));
     }
   }
 

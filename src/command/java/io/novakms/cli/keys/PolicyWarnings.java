@@ -54,10 +54,9 @@ final class PolicyWarnings {
     for (Budget budget : policy.budgets()) {
       if (mixesTokens(policy, budget.name())) {
         warnings.add(
-            ("policy.budgets."
-                    + budget.name()
-                    + " adds up amounts of different tokens, whose units")
-                + " can differ greatly. Give each token its own budget.");
+            ("policy.budgets.%s adds up amounts of different tokens, whose units"
+                    + " can differ greatly. Give each token its own budget.")
+                .formatted(budget.name()));
       }
     }
     policy.attested().flatMap(PolicyWarnings::signers).ifPresent(warnings::add);

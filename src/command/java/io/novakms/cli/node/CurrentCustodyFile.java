@@ -5,6 +5,7 @@ import io.novakms.cli.Output;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
+import io.novakms.peer.PeerHttp;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
@@ -70,15 +71,15 @@ record CurrentCustodyFile(Path target, Output output) {
   }
 
   private static List<OriginRecord> origins(NodeClient node) {
-    NodeClient.Content copy = node.getContent("/custody/copy");
-    if (!copy.isGood()) {
+    PeerHttp.Answer copy = node.getContent("/custody/copy");
+    if (copy.status() != PeerHttp.Head.OK) {
       throw new ToolException(
           "/custody/copy answered with HTTP status "
               + copy.status()
               + RequestIds.label(copy.head())
               + ". Try again");
     }
-    return CustodyOrigins.in(copy.bytes());
+    return CustodyOrigins.in(copy.body());
   }
 
   private static boolean isEquivalent(CustodyFile one, CustodyFile other) {

@@ -13,6 +13,7 @@ import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.config.TypedText;
 import io.novakms.registry.rpc.ChainException;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.Machine;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
@@ -147,8 +148,8 @@ abstract class NodeSubcommand extends Subcommand {
   private NodeAddress address() {
     URI base = MemberReport.baseOf(url);
     if (unregistered) {
-      NodeClient.ReportedIdentity claimed = publicRoutes().status();
-      return new NodeAddress(base, claimed.wallet(), claimed.key());
+      TeeIdentity claimed = publicRoutes().status();
+      return new NodeAddress(base, claimed.wallet(), claimed.publicKey());
     }
     // An unusable CA file must fail without the hint, because --unregistered needs that file too.
     Machine.world(cluster.authorities());

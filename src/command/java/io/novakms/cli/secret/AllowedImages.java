@@ -4,6 +4,7 @@ import io.novakms.attestation.Attestation;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.CommandException;
 import io.novakms.model.Measurement;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
@@ -47,8 +48,7 @@ record AllowedImages(List<Measurement> images, AttestationCheck check, Optional<
   private Optional<String> objection(NodeAddress node) {
     try {
       NodeClient client = new NodeClient(node.url(), authorities);
-      NodeClient.ReportedIdentity registered =
-          new NodeClient.ReportedIdentity(node.wallet(), node.publicKey());
+      TeeIdentity registered = new TeeIdentity(node.wallet(), node.publicKey());
       Optional<Measurement> image = check.ask(client, registered).map(Attestation::measurement);
       if (image.isEmpty()) {
         return Optional.of("it is not in an enclave");

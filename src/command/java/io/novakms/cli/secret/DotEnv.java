@@ -1,5 +1,7 @@
 package io.novakms.cli.secret;
 
+import static io.novakms.cli.secret.SavedText.error;
+
 import io.novakms.config.TypedText;
 import io.novakms.model.SecretName;
 import io.novakms.tool.ToolException;
@@ -224,9 +226,5 @@ final class DotEnv {
   private static ToolException variable(int line) {
     return error(
         line, "variables such as ${NAME} are not expanded. Write the value out, in single quotes");
-  }
-
-  private static ToolException error(int line, String problem) {
-    return SavedText.error(line, problem);
   }
 }

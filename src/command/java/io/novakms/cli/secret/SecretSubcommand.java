@@ -2,11 +2,10 @@ package io.novakms.cli.secret;
 
 import static io.novakms.tool.Checks.parsed;
 
-import io.novakms.attestation.AttestationVerifier;
 import io.novakms.cli.ManagingCommand;
 import io.novakms.config.TypedText;
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
+import io.novakms.model.Measurement;
 import io.novakms.model.SecretName;
 import io.novakms.registry.VersionListing;
 import io.novakms.tool.AttestationCheck;
@@ -86,10 +85,8 @@ abstract class SecretSubcommand extends ManagingCommand {
   }
 
   private AllowedImages allowedImages() {
-    AttestationVerifier verifier = AttestationCheck.verifier(root);
-    return new AllowedImages(
-        images().stream().map(Measurements::image).toList(),
-        new AttestationCheck(verifier, CryptoProviders.available().random()),
-        cluster.authorities());
+    AttestationCheck check = new AttestationCheck(AttestationCheck.verifier(root));
+    List<Measurement> images = images().stream().map(Measurements::image).toList();
+    return new AllowedImages(images, check, cluster.authorities());
   }
 }

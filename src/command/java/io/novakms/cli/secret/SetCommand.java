@@ -68,11 +68,10 @@ final class SetCommand extends SecretSubcommand {
 
   @Override
   protected ExitCode run() {
-    if (misplaced != null) {
-      throw new ToolException(
-          "The value must not be an argument, which other users and the shell's history can see."
-              + " Type it at the prompt, pipe it in, or use --file");
-    }
+    require(
+        misplaced == null,
+        "The value must not be an argument, which other users and the shell's history can see."
+            + " Type it at the prompt, pipe it in, or use --file");
     SecretName secret = parseName(name);
     ObjectNode fields = fields();
     Optional<Policy> policy = policyOption.read();

@@ -28,23 +28,16 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What {@code init} finds out about the chain, the settings that follow, and its report. */
-final class ChainSurvey {
-  private final List<URI> providers;
-  private final Optional<ChainPace> pace;
-  private final String failure;
-  private final Optional<Finding> contractFault;
-
-  private ChainSurvey(
-      List<URI> providers,
-      Optional<ChainPace> pace,
-      String failure,
-      Optional<Finding> contractFault) {
-    this.providers = providers;
-    this.pace = pace;
-    this.failure = failure;
-    this.contractFault = contractFault;
-  }
+/**
+ * What {@code init} finds out about the chain, the settings that follow, and its report.
+ *
+ * @param failure why no provider returned the chain's blocks; empty if one did
+ */
+record ChainSurvey(
+    List<URI> providers,
+    Optional<ChainPace> pace,
+    Optional<String> failure,
+    Optional<Finding> contractFault) {
 
   /**
    * Asks the providers in turn until one answers. It is not an error if none does. A chain's id
@@ -53,7 +46,7 @@ final class ChainSurvey {
   static ChainSurvey of(
       List<URI> providers, KmsConfig.Chain contracts, Optional<Path> authorities, Output output) {
     World world = Machine.world(authorities);
-    String failure = "";
+    Optional<String> failure = Optional.empty();
     Optional<ChainPace> unmeasured = Optional.empty();
     for (URI provider : providers) {
       try (JsonRpc rpc = Machine.provider(world, provider)) {
@@ -62,17 +55,15 @@ final class ChainSurvey {
         unmeasured = Optional.of(new ChainPace(id, ChainPace.Production.UNKNOWN, Optional.empty()));
         ChainPace pace = ChainPace.measure(rpc, id, chain::read, world.clock(), output::progress);
         return new ChainSurvey(
-            providers, Optional.of(pace), "", ChainRules.checkContracts(chain, contracts));
+            providers,
+            Optional.of(pace),
+            Optional.empty(),
+            ChainRules.checkContracts(chain, contracts));
       } catch (ChainException e) {
-        failure = e.getMessage();
+        failure = Optional.of(e.getMessage());
       }
     }
     return new ChainSurvey(providers, unmeasured, failure, Optional.empty());
-  }
-
-  /** Returns why no provider returned the chain's blocks; empty if one did. */
-  Optional<String> failure() {
-    return Optional.of(failure).filter(text -> !text.isEmpty());
   }
 
   /** Returns the same findings for nodes that read the chain through {@code others}. */
@@ -190,9 +181,9 @@ final class ChainSurvey {
   }
 
   private String finding() {
-    if (!failure.isEmpty()) {
+    if (failure.isPresent()) {
       return "Warning: the time between blocks could not be measured: "
-          + failure
+          + failure.get()
           + ". The settings assume "
           + (isDevelopmentChain()
               ? "a development chain, without confirmations"
@@ -215,5 +206,11 @@ final class ChainSurvey {
     return BigDecimal.valueOf(Math.round(time.toMillis() / 10.0), 2)
         .stripTrailingZeros()
         .toPlainString();
+  }
+
+  /** Hides the providers' URLs, which often contain an API key. */
+  @Override
+  public String toString() {
+    return "ChainSurvey[" + pace + "]";
   }
 }

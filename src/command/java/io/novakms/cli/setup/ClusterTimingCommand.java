@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms cluster timing}. */
 @Command(
@@ -30,15 +29,13 @@ public final class ClusterTimingCommand extends Subcommand {
     ChainSurvey chain =
         ChainSurvey.of(defaults.chain().urls(), defaults.chain(), cluster.authorities(), output());
     if (chain.failure().isPresent()) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
+      throw CommandException.unavailable(
           "The time between blocks could not be measured: " + chain.failure().get());
     }
     KmsConfig chosen = configWith(chain.settings(defaults, false));
-    ObjectNode json = chain.json(chosen);
     // Defaults are printed too, because they must replace the values for a former chain.
-    output().result(json, () -> ChainTiming.lines(chosen).forEach(output()::line));
-    chain.report(chosen).forEach(output()::progress);
+    output().result(chain.json(chosen), ChainTiming.lines(chosen));
+    chain.report(chosen).forEach(this::progress);
     return ExitCode.OK;
   }
 

@@ -147,7 +147,7 @@ public final class InitCommand extends Subcommand {
             && directories.stream().anyMatch(MemoryFileSystem::holds);
     if (isTrialInMemory) {
       derived.put("KMS_ALLOW_TMPFS", "true");
-      output().progress("This trial is in memory (tmpfs), and is lost when the machine stops.");
+      progress("This trial is in memory (tmpfs), and is lost when the machine stops.");
     }
     List<NodeDirectory> nodes = plan(trusted.isPresent(), derived);
     chain.requireRemovalsToCount(nodes.getFirst().config().chain());
@@ -176,14 +176,13 @@ public final class InitCommand extends Subcommand {
     List<Finding> findings = chain.findings(nodes.get(0).config());
     result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());
     output().result(result, () -> output().table(rows));
-    chain.report(nodes.get(0).config()).forEach(output()::progress);
-    nodes.get(0).warnings().forEach(output()::progress);
-    findings.stream().map(InitCommand::warning).forEach(output()::progress);
-    output()
-        .progress(
-            "keys.p12 and node.env are the node's identity. Once it is registered, anyone who has both can fetch the master secret, so keep a copy only where that secret would be safe.");
-    output().progress("Next: nova-kms registry register --identity DIR, then nova-kms server DIR");
-    output().progress("Before going live: nova-kms cluster check");
+    chain.report(nodes.get(0).config()).forEach(this::progress);
+    nodes.get(0).warnings().forEach(this::progress);
+    findings.stream().map(InitCommand::warning).forEach(this::progress);
+    progress(
+        "keys.p12 and node.env are the node's identity. Once it is registered, anyone who has both can fetch the master secret, so keep a copy only where that secret would be safe.");
+    progress("Next: nova-kms registry register --identity DIR, then nova-kms server DIR");
+    progress("Before going live: nova-kms cluster check");
     return ExitCode.OK;
   }
 

@@ -115,8 +115,10 @@ public final class InitKubernetesCommand extends Subcommand {
 
     settings = target.write(settings, password, trusted);
 
+    String operators = settings.get(PodSettings.OPERATORS);
     ObjectNode result = Output.object().put("directory", directory.toString());
-    result.put("operators", settings.get(PodSettings.OPERATORS));
+    result.put("operators", operators);
+
     result.put("backup_operators", settings.get(PodSettings.BACKUP_OPERATORS));
     // Pods always have private addresses.
     List<Finding> findings =
@@ -124,16 +126,13 @@ public final class InitKubernetesCommand extends Subcommand {
             .filter(finding -> !finding.code().equals("private_peers"))
             .toList();
     result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());
-    String operators = settings.get(PodSettings.OPERATORS);
-    String created = "Created " + directory + " for the operators " + operators + ".";
-    output().result(result, () -> output().line(created));
-    findings.stream().map(InitCommand::warning).forEach(output()::progress);
-    chain.report(settings.config()).forEach(output()::progress);
-    settings.warnings().forEach(output()::progress);
-    output().progress("Keep a private copy of " + directory + ": a recovery needs it.");
+    output().result(result, "Created " + directory + " for the operators " + operators + ".");
+    findings.stream().map(InitCommand::warning).forEach(this::progress);
+    chain.report(settings.config()).forEach(this::progress);
+    settings.warnings().forEach(this::progress);
+    progress("Keep a private copy of " + directory + ": a recovery needs it.");
     Path permanent = directory.resolve("permanent");
-    output()
-        .progress("Next: kubectl create -f " + permanent + ", then kubectl apply -k " + directory);
+    progress("Next: kubectl create -f " + permanent + ", then kubectl apply -k " + directory);
     return ExitCode.OK;
   }
 

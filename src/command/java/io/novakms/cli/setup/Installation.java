@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.RunnableJar;
 import io.novakms.safety.Base64Flaw;
 import io.novakms.tool.ToolException;
@@ -74,9 +76,7 @@ final class Installation {
   }
 
   private static List<String> ofArchive(List<String> javaOptions, Optional<Path> payara) {
-    if (File.separatorChar != '/') {
-      throw new ToolException("On Windows, run the server command with the runnable jar");
-    }
+    require(File.separatorChar == '/', "On Windows, run the server command with the runnable jar");
     Path home = home();
     Path scripts = serverConfig("payara");
     List<String> line = new ArrayList<>(shell());
@@ -116,9 +116,7 @@ final class Installation {
   private static String runnable(Path jar) {
     String path = existing(jar);
     try (ZipFile archive = new ZipFile(path)) {
-      if (archive.getEntry(SERVER_CLASS) == null) {
-        throw new ToolException(jar + " is not Payara Micro");
-      }
+      require(archive.getEntry(SERVER_CLASS) != null, jar + " is not Payara Micro");
     } catch (IOException e) {
       throw new ToolException(jar + " is not a readable jar");
     }

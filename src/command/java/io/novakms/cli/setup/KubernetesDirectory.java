@@ -16,8 +16,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The directory that {@code init-kubernetes} writes: a kustomization, and what outlives it. */
-final class KubernetesDirectory {
+/**
+ * The directory that {@code init-kubernetes} writes: a kustomization, and what outlives it.
+ *
+ * @param manifests a release's {@code server-config/kubernetes}
+ * @param images the common prefix of the images' names
+ */
+record KubernetesDirectory(Path path, Path manifests, String images) {
   private static final String DEFAULTS = "overlays/production/settings.env";
   private static final String KUSTOMIZATION =
       """
@@ -56,23 +61,15 @@ final class KubernetesDirectory {
                 ports: [%3$s]
       """;
 
-  private final Path path;
-  private final Path manifests;
-  private final String images;
-
   /**
    * Plans a directory. Nothing is written yet.
    *
-   * @param manifests a release's {@code server-config/kubernetes}
-   * @param images the common prefix of the images' names
    * @throws ToolException if the directory is in use, or another argument is invalid
    */
-  KubernetesDirectory(Path path, Path manifests, String images) {
+  KubernetesDirectory {
     NewDirectory.requireUnused(path);
-    this.path = path;
-    this.manifests = manifests;
-    this.images = TypedText.unquoted(images).replaceFirst("/+$", "");
-    if (!this.images.matches("[A-Za-z0-9][\\w.-]*(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)*+")) {
+    images = TypedText.unquoted(images).replaceFirst("/+$", "");
+    if (!images.matches("[A-Za-z0-9][\\w.-]*(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)*+")) {
       throw new ToolException(
           "--images must look like registry.example.com/kms, without https:// or a tag");
     }

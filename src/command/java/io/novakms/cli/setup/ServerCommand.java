@@ -92,8 +92,8 @@ public final class ServerCommand extends Subcommand {
     lockDirectory();
     int status = runToEnd(node);
     if (!STOPPED_IN_ORDER.contains(status)) {
-      throw new CommandException(
-          ExitCode.REFUSED, "The node ended with status " + status + ". See its log above");
+      throw CommandException.refused(
+          "The node ended with status " + status + ". See its log above");
     }
     return ExitCode.OK;
   }
@@ -163,8 +163,8 @@ public final class ServerCommand extends Subcommand {
       return;
     }
     if (lock == null) {
-      throw new CommandException(
-          ExitCode.REFUSED, "A node is already running in " + directory + ". Stop it first");
+      throw CommandException.refused(
+          "A node is already running in " + directory + ". Stop it first");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.config.Pem;
 import io.novakms.config.TextFile;
 import io.novakms.crypto.ChainSignatures;
@@ -50,10 +52,8 @@ final class TlsIdentity {
    */
   static TlsIdentity read(Path certificates, Path keyFile) {
     TlsIdentity identity = new TlsIdentity(readKey(keyFile), readChain(certificates));
-    if (!identity.isPair()) {
-      throw new ToolException(
-          keyFile + " is not the key of the first certificate in " + certificates);
-    }
+    require(
+        identity.isPair(), keyFile + " is not the key of the first certificate in " + certificates);
     return identity;
   }
 
@@ -95,9 +95,7 @@ final class TlsIdentity {
 
   /** Returns a PKCS#12 key store with the key under {@link #ALIAS}. */
   byte[] keyStore(char[] password) {
-    if (!isChain()) {
-      throw new ToolException("The certificates must form a chain, with the node's own first");
-    }
+    require(isChain(), "The certificates must form a chain, with the node's own first");
     try {
       return Pkcs12Format.ofPrivateKey(ALIAS, key, chain, password);
     } catch (CertificateEncodingException | IOException e) {

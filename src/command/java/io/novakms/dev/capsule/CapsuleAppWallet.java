@@ -1,5 +1,7 @@
 package io.novakms.dev.capsule;
 
+import static io.novakms.dev.capsule.CapsuleJson.utf8;
+
 import io.novakms.caller.CallException;
 import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.model.Hex;
@@ -96,9 +98,5 @@ record CapsuleAppWallet(CapsuleIdentity instance, CapsuleKms kms) {
 
   private static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

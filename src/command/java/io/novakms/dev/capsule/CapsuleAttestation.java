@@ -1,5 +1,8 @@
 package io.novakms.dev.capsule;
 
+import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.require;
+
 import io.novakms.model.TeePublicKey;
 import io.novakms.tee.TeeIdentity;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +11,6 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -34,9 +36,7 @@ public record CapsuleAttestation(
     if (request.isArray() && request.size() == FIELDS) {
       return document(nonce(request.get(0)), publicKey(request.get(1)), userData(request.get(2)));
     }
-    if (!request.isObject()) {
-      throw new IllegalArgumentException("a JSON object is needed");
-    }
+    require(request.isObject(), "a JSON object is needed");
     return document(
         nonce(request.path("nonce")),
         publicKey(request.path("public_key")),
@@ -65,9 +65,7 @@ public record CapsuleAttestation(
     if (isAbsent(pem)) {
       return identity.publicKey().spki();
     }
-    if (!pem.isString()) {
-      throw new IllegalArgumentException("public_key must be PEM");
-    }
+    require(pem.isString(), "public_key must be PEM");
     String base64 = pem.stringValue(null).replaceAll("-----[A-Z ]+-----", "").strip();
     return TeePublicKey.of(Base64.getMimeDecoder().decode(base64)).sec1();
   }
@@ -76,8 +74,7 @@ public record CapsuleAttestation(
     if (!isAbsent(asked) && !asked.isObject()) {
       throw new IllegalArgumentException("user_data must be an object");
     }
-    ObjectNode userData =
-        asked.isObject() ? asked.asObject().deepCopy() : JsonNodeFactory.instance.objectNode();
+    ObjectNode userData = asked.isObject() ? asked.asObject().deepCopy() : object();
     userData.put("eth_addr", identity.wallet().address());
     return userData.toString().getBytes(StandardCharsets.UTF_8);
   }
@@ -86,9 +83,7 @@ public record CapsuleAttestation(
     if (isAbsent(nonce)) {
       return null;
     }
-    if (!nonce.isString()) {
-      throw new IllegalArgumentException("nonce must be Base64");
-    }
+    require(nonce.isString(), "nonce must be Base64");
     byte[] bytes = Base64.getDecoder().decode(nonce.stringValue(null));
     // Unlike the JDK's decoder, the runtime's requires the padding.
     if (!Base64.getEncoder().encodeToString(bytes).equals(nonce.stringValue(null))) {

@@ -1,19 +1,19 @@
 package io.novakms.dev.capsule;
 
+import static io.novakms.dev.capsule.CapsuleJson.object;
+
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.Transport;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A Capsule API (protocol, section 9) for one identity, on the loopback interface: what an enclave
@@ -35,7 +35,6 @@ public final class CapsuleEmulator implements AutoCloseable {
   private final CapsuleServer auxiliary;
   private final CapsuleKms kms;
   private final CapsuleStorage storage = new CapsuleStorage();
-  private final SecureRandom random = new SecureRandom();
 
   /**
    * Starts one on {@code port}, 0 for a free one, that says it runs {@code image}, and proves that
@@ -126,27 +125,13 @@ public final class CapsuleEmulator implements AutoCloseable {
    */
   private static JsonNode withoutKey(JsonNode request) {
     if (request.isMissingNode()) {
-      return JsonNodeFactory.instance.objectNode();
+      return object();
     }
     return request.isObject() ? request.asObject().deepCopy().without("public_key") : request;
   }
 
   private JsonNode random() {
-    byte[] bytes = new byte[RANDOM_BYTES];
-    random.nextBytes(bytes);
-    return JsonNodeFactory.instance.objectNode().put("random_bytes", Hex.encodePrefixed(bytes));
-  }
-
-  /** The text in {@code field}, which has to be there. */
-  static String text(JsonNode json, String field) {
-    String text = json.path(field).stringValue(null);
-    if (text == null) {
-      throw new IllegalArgumentException(
-          json.has(field) ? field + " must be a string" : "missing field `" + field + "`");
-    }
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new IllegalArgumentException(field + " holds half of a surrogate pair");
-    }
-    return text;
+    byte[] bytes = CryptoProviders.available().randomBytes(RANDOM_BYTES);
+    return object().put("random_bytes", Hex.encodePrefixed(bytes));
   }
 }

@@ -1,5 +1,10 @@
 package io.novakms.dev.capsule;
 
+import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.require;
+import static io.novakms.dev.capsule.CapsuleJson.text;
+import static io.novakms.dev.capsule.CapsuleJson.utf8;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.config.Pem;
@@ -23,7 +28,6 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -54,7 +58,7 @@ final class CapsuleEnvelopes {
 
   /** Answers {@code GET /v1/encryption/public_key}. */
   ObjectNode publicKey() {
-    return answer()
+    return object()
         .put("public_key_der", "0x" + ownPublic.hex())
         .put("public_key_pem", new Pem("PUBLIC KEY", ownPublic.spki()).text());
   }
@@ -63,9 +67,9 @@ final class CapsuleEnvelopes {
   ObjectNode encrypt(JsonNode request) throws GeneralSecurityException {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    byte[] plaintext = CapsuleEmulator.text(request, "plaintext").getBytes(StandardCharsets.UTF_8);
+    byte[] plaintext = utf8(text(request, "plaintext"));
     Cipher cipher = cipher(Cipher.ENCRYPT_MODE, client(request), nonce);
-    return answer()
+    return object()
         .put("encrypted_data", Hex.encode(cipher.doFinal(plaintext)))
         .put("enclave_public_key", ownPublic.hex())
         .put("nonce", Hex.encode(nonce));
@@ -75,15 +79,15 @@ final class CapsuleEnvelopes {
   ObjectNode decrypt(JsonNode request) throws GeneralSecurityException {
     TeePublicKey client = client(request);
     byte[] nonce = nonce(request);
-    byte[] ciphertext = Hex.decode(CapsuleEmulator.text(request, "encrypted_data"));
+    byte[] ciphertext = Hex.decode(text(request, "encrypted_data"));
     byte[] plaintext = cipher(Cipher.DECRYPT_MODE, client, nonce).doFinal(ciphertext);
     if (decrypted.asMap().putIfAbsent(client.hex() + Hex.encode(nonce), true) != null) {
       throw new IllegalArgumentException("this nonce was decrypted before");
     }
-    return answer().put("plaintext", text(plaintext));
+    return object().put("plaintext", decoded(plaintext));
   }
 
-  private static String text(byte[] utf8) {
+  private static String decoded(byte[] utf8) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
     } catch (CharacterCodingException e) {
@@ -124,24 +128,19 @@ final class CapsuleEnvelopes {
   }
 
   private static TeePublicKey client(JsonNode request) {
-    byte[] key = Hex.decode(CapsuleEmulator.text(request, "client_public_key"));
-    if (key.length != TeePublicKey.SPKI_BYTES) {
-      throw new IllegalArgumentException(
-          "client_public_key must be a DER SubjectPublicKeyInfo of 120 bytes, not " + key.length);
-    }
+    byte[] key = Hex.decode(text(request, "client_public_key"));
+    require(
+        key.length == TeePublicKey.SPKI_BYTES,
+        "client_public_key must be a DER SubjectPublicKeyInfo of 120 bytes, not " + key.length);
     return TeePublicKey.of(key);
   }
 
   /** The runtime still accepts the longer nonces of older SDKs, and uses their first 12 bytes. */
   private static byte[] nonce(JsonNode request) {
-    byte[] nonce = Hex.decode(CapsuleEmulator.text(request, "nonce"));
+    byte[] nonce = Hex.decode(text(request, "nonce"));
     if (nonce.length != NONCE_BYTES && nonce.length != LEGACY_NONCE_BYTES) {
       throw new IllegalArgumentException("nonce must have 12 or 32 bytes, not " + nonce.length);
     }
     return Arrays.copyOf(nonce, NONCE_BYTES);
-  }
-
-  private static ObjectNode answer() {
-    return JsonNodeFactory.instance.objectNode();
   }
 }

@@ -1,5 +1,9 @@
 package io.novakms.dev.capsule;
 
+import static io.novakms.dev.capsule.CapsuleJson.number;
+import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.text;
+
 import io.novakms.caller.CallException;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.NodeAddress;
@@ -18,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -111,7 +114,7 @@ final class CapsuleKms {
     ObjectNode body =
         object()
             .put("path", path)
-            .put("context", request.has("context") ? CapsuleEmulator.text(request, "context") : "")
+            .put("context", request.has("context") ? text(request, "context") : "")
             .put("length", number(request, "length", DEFAULT_LENGTH));
     JsonNode derived = ask(known, "POST", "/kms/derive", Optional.of(body));
     return Response.json(OK, object().put("key", derived.path("key").asString("")));
@@ -181,27 +184,12 @@ final class CapsuleKms {
   }
 
   private static String filled(JsonNode request, String field) {
-    String text = CapsuleEmulator.text(request, field);
+    String text = text(request, field);
     if (text.isBlank()) {
       // Clients recognize a refusal by these words.
       String subject = field.equals("path") ? "KMS derive " : "KMS KV ";
       throw new IllegalArgumentException(subject + field + " cannot be empty");
     }
     return text;
-  }
-
-  static long number(JsonNode request, String field, long otherwise) {
-    JsonNode number = request.path(field);
-    if (number.isMissingNode()) {
-      return otherwise;
-    }
-    if (!number.isIntegralNumber() || !number.canConvertToLong() || number.longValue(0) < 0) {
-      throw new IllegalArgumentException(field + " must be a whole number that is not negative");
-    }
-    return number.longValue(0);
-  }
-
-  private static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
   }
 }

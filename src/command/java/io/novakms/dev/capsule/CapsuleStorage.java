@@ -1,6 +1,9 @@
 package io.novakms.dev.capsule;
 
-import static io.novakms.dev.capsule.CapsuleEmulator.text;
+import static io.novakms.dev.capsule.CapsuleJson.number;
+import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.text;
+import static io.novakms.dev.capsule.CapsuleJson.utf8;
 
 import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.disk.DurableFiles;
@@ -20,7 +23,6 @@ import java.util.TreeSet;
 import org.web3j.crypto.Hash;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -42,7 +44,7 @@ final class CapsuleStorage {
 
   /** S3 lists keys in the order of their UTF-8 bytes. */
   private final NavigableSet<String> keys =
-      new TreeSet<>(Comparator.comparing(CapsuleStorage::utf8, Arrays::compareUnsigned));
+      new TreeSet<>(Comparator.comparing(CapsuleJson::utf8, Arrays::compareUnsigned));
 
   private Path directory;
 
@@ -114,7 +116,7 @@ final class CapsuleStorage {
     String prefix = request.hasNonNull("prefix") ? relative(text(request, "prefix")) : "";
     long size =
         request.hasNonNull("max_keys")
-            ? Math.min(CapsuleKms.number(request, "max_keys", 0), MAX_PAGE)
+            ? Math.min(number(request, "max_keys", 0), MAX_PAGE)
             : MAX_PAGE;
     NavigableSet<String> rest =
         request.hasNonNull(TOKEN) ? keys.tailSet(lastKeyIn(text(request, TOKEN)), false) : keys;
@@ -162,13 +164,5 @@ final class CapsuleStorage {
 
   private Path file(String key) {
     return directory.resolve(Hex.encode(Hash.sha256(utf8(key))) + ".json");
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
   }
 }

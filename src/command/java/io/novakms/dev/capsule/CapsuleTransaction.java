@@ -1,6 +1,7 @@
 package io.novakms.dev.capsule;
 
-import static io.novakms.dev.capsule.CapsuleEmulator.text;
+import static io.novakms.dev.capsule.CapsuleJson.require;
+import static io.novakms.dev.capsule.CapsuleJson.text;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -156,11 +157,5 @@ record CapsuleTransaction(List<RlpType> fields) {
   private static byte[] encode(List<RlpType> items) {
     byte[] list = RlpEncoder.encode(new RlpList(items));
     return ByteBuffer.allocate(1 + list.length).put(TYPE).put(list).array();
-  }
-
-  private static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new IllegalArgumentException(problem);
-    }
   }
 }

@@ -1,5 +1,8 @@
 package io.novakms.dev.capsule;
 
+import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.text;
+
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.WalletSignature;
@@ -14,7 +17,6 @@ import org.web3j.crypto.Hash;
 import org.web3j.crypto.Sign;
 import org.web3j.utils.Numeric;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -52,7 +54,7 @@ final class CapsuleWallet {
 
   /** Signs the {@code message} of a request by EIP-191. */
   Signed sign(JsonNode request) {
-    String message = CapsuleEmulator.text(request, "message");
+    String message = text(request, "message");
     if (message.isEmpty()) {
       throw new IllegalArgumentException("Message cannot be empty");
     }
@@ -89,7 +91,7 @@ final class CapsuleWallet {
 
   /** Returns a response that names this wallet. */
   ObjectNode answer() {
-    return JsonNodeFactory.instance.objectNode().put("address", wallet.getAddress());
+    return object().put("address", wallet.getAddress());
   }
 
   private String point() {
