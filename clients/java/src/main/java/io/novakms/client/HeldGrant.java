@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ final class HeldGrant {
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
   private final Supplier<Grant> source;
+  private final GrantSupplier supplier;
   private final boolean isFile;
   private final InstantSource clock;
   private final ReentrantLock renewing = new ReentrantLock();
@@ -26,6 +28,7 @@ final class HeldGrant {
   /** Takes grants from {@code source}, which is asked for each call if it reads a file. */
   HeldGrant(Supplier<Grant> source, boolean isFile, InstantSource clock) {
     this.source = Objects.requireNonNull(source, "source");
+    this.supplier = new GrantSupplier(source, clock);
     this.isFile = isFile;
     this.clock = clock;
   }
@@ -36,15 +39,17 @@ final class HeldGrant {
   }
 
   /**
-   * Asks the source if that is due. Other callers wait for it only if they have no valid grant.
+   * Asks the source if that is due. While the grant is valid, only the call that starts the
+   * supplier waits for it, and keeps half of its time.
    *
-   * @throws NovaKmsException.Unavailable if there has never been a grant
+   * @throws NovaKmsException.Unavailable if there has never been a grant, or it has expired and the
+   *     supplier has not returned
    */
   void renewIfDue(Deadline deadline) {
     if (isDue()) {
-      renew(isUsable() ? Duration.ZERO : deadline.left(), this::isDue);
+      renew(deadline, !isUsable(), this::isDue);
     }
-    if (current == null) {
+    if (current == null || (supplier.isPending() && !isUsable())) {
       throw new NovaKmsException.Unavailable("the grant's supplier has not returned in time", null);
     }
   }
@@ -53,7 +58,7 @@ final class HeldGrant {
    * Asks the source because all nodes have refused a grant, and returns whether there is another.
    */
   boolean replaces(Grant refused, Deadline deadline) {
-    renew(deadline.left(), () -> current == refused && (isFile || hasPaused()));
+    renew(deadline, true, () -> current == refused && (isFile || hasPaused()));
     return current != refused;
   }
 
@@ -72,8 +77,9 @@ final class HeldGrant {
     return Duration.between(askedAt, clock.instant()).abs().compareTo(MIN_PAUSE) >= 0;
   }
 
-  private void renew(Duration wait, Supplier<Boolean> isStillDue) {
+  private void renew(Deadline deadline, boolean isNeeded, Supplier<Boolean> isStillDue) {
     try {
+      Duration wait = isNeeded ? deadline.left() : Duration.ZERO;
       if (!renewing.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
         return;
       }
@@ -83,17 +89,21 @@ final class HeldGrant {
     }
     try {
       if (isStillDue.get()) {
-        ask();
-        warnOfEnd();
+        Duration spare = supplier.needsNewRun() ? deadline.left().dividedBy(2) : Duration.ZERO;
+        ask(isNeeded ? deadline.left() : spare);
       }
     } finally {
       renewing.unlock();
     }
   }
 
-  private void ask() {
+  private void ask(Duration wait) {
     try {
-      accept(Objects.requireNonNull(source.get(), "the supplier returned null"));
+      Optional<Grant> next = isFile ? Optional.of(source.get()) : supplier.get(wait);
+      if (next.isEmpty()) {
+        return;
+      }
+      accept(next.get());
       hasWarnedOfSource = false;
     } catch (RuntimeException e) {
       // The app's supplier can throw anything, and a file is empty while it is being replaced.
@@ -106,6 +116,7 @@ final class HeldGrant {
       hasWarnedOfSource = true;
     }
     askedAt = clock.instant();
+    warnOfEnd();
   }
 
   private void accept(Grant next) {

@@ -94,9 +94,9 @@ public abstract class Nodes {
    * app. This takes precedence over {@code NOVA_KMS_CLIENT_GRANT_FILE}. Unless another pin is set,
    * the grant's applies.
    *
-   * @param grants runs within the first call, and within a later one once half of the grant's time
-   *     has passed or all nodes refuse it. It must limit its own waits. If it throws, the client
-   *     keeps its grant
+   * @param grants runs on a thread of the client for the first call, and again once half of the
+   *     grant's time has passed or all nodes refuse it. No call waits for it beyond its deadline,
+   *     and a later call interrupts it after 30 seconds. If it throws, the client keeps its grant
    */
   public Nodes withGrant(Supplier<Grant> grants) {
     return holding(new HeldGrant(grants, false, InstantSource.system()));

@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +107,56 @@ class GrantsTest implements GrantContract {
     source = () -> Grant.parse("");
 
     assertThatThrownBy(() -> after(Duration.ZERO)).isInstanceOf(Unavailable.class);
+  }
+
+  @Test
+  void slowSupplierFailsACallAtItsDeadlineAndServesTheNextOne() {
+    Grant grant = source.get();
+    CompletableFuture<Grant> slow = new CompletableFuture<>();
+    AtomicInteger runs = new AtomicInteger();
+    source =
+        () -> {
+          runs.incrementAndGet();
+          return slow.join();
+        };
+
+    assertThatThrownBy(() -> held.renewIfDue(Deadline.in(Duration.ofMillis(10))))
+        .isInstanceOf(Unavailable.class)
+        .hasMessageContaining("has not returned in time");
+    slow.complete(grant);
+
+    assertThat(after(Duration.ZERO)).isSameAs(grant);
+    assertThat(runs).hasValue(1);
+  }
+
+  @Test
+  void hungSupplierDelaysOneCallWithAValidGrantAndIsReplaced() throws InterruptedException {
+    Grant first = after(Duration.ZERO);
+    Supplier<Grant> working = source;
+    CountDownLatch hangs = new CountDownLatch(1);
+    CompletableFuture<Grant> interrupted = new CompletableFuture<>();
+    source =
+        () -> {
+          hangs.countDown();
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException e) {
+            interrupted.complete(first);
+          }
+          return first;
+        };
+    kms.advance(Duration.ofMinutes(31));
+    held.renewIfDue(Deadline.in(Duration.ofMillis(10)));
+    hangs.await();
+
+    Deadline patient = Deadline.in(Duration.ofMinutes(2));
+    held.renewIfDue(patient);
+    assertThat(patient.left()).isGreaterThan(Duration.ofMinutes(1));
+    assertThat(held.current()).isSameAs(first);
+
+    source = working;
+    assertThat(after(Duration.ofMinutes(1))).isNotSameAs(first);
+    assertThat(interrupted).succeedsWithin(NovaKms.DEADLINE);
   }
 
   @Test
