@@ -89,11 +89,15 @@ final class OperatedCluster implements AutoCloseable {
 
   /** Returns a shell in which this build's command finds the cluster, and has the owner's key. */
   TestShell asOwner() {
-    // It writes the two files.
-    new Operator(devnet);
     return new TestShell()
-        .with("NOVA_KMS_SETTINGS", devnet.file().resolveSibling("cluster.env"))
+        .with("NOVA_KMS_SETTINGS", settingsFile())
         .with("NOVA_KMS_KEY_FILE", devnet.file().resolveSibling("owner.key"));
+  }
+
+  /** Writes {@code cluster.env} and {@code owner.key}, and returns the first. */
+  Path settingsFile() {
+    new Operator(devnet);
+    return devnet.file().resolveSibling("cluster.env").toAbsolutePath();
   }
 
   /** Writes the app's keys to {@code directory}, and returns the environment of a real client. */

@@ -11,10 +11,10 @@ import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Directories;
+import io.novakms.diagnostics.BuildVersion;
 import io.novakms.testing.ControlTool;
 import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,6 +59,8 @@ class UpgradeIT {
             payments.awaitPayments(PAYMENTS_PER_NODE);
             replace(node, release);
           });
+      assertJournalBarsTheWayBack(nodes.getFirst());
+      payments.awaitPayments(PAYMENTS_PER_NODE);
       payments.assertBudgetHeld();
     } finally {
       load.end();
@@ -69,6 +71,23 @@ class UpgradeIT {
     awaitEverything(load);
   }
 
+  /** After the last upgrade, 2.0.0 refuses the journal, and leaves it for this release. */
+  private void assertJournalBarsTheWayBack(OperatedNode node) {
+    drainAndStop(node);
+    node.install(Release.previous());
+    node.start();
+    pace.awaitBoot(node);
+    await()
+        .atMost(Clusters.DEADLINE)
+        .untilAsserted(
+            () ->
+                assertThat(node.status().at("/node/reason").asString("open"))
+                    .isEqualTo("journal_unusable"));
+
+    node.stop();
+    start(node, Release.present());
+  }
+
   @Test
   void clientsOfBothReleasesNoticeNeitherTheUpgradeNorTheWayBack(@TempDir Path directory)
       throws IOException, InterruptedException {
@@ -76,6 +95,7 @@ class UpgradeIT {
         ReleasedClients.adapters(Release.previous().name(), directory);
     adapters.putAll(ReleasedClients.adapters("HEAD", directory));
     startCluster(Map.of());
+    ReleasedCommands commands = new ReleasedCommands(cluster, directory);
 
     try (ClientsLoad load = new ClientsLoad(adapters, cluster.clientSettings(directory), pace)) {
       load.awaitRounds(CLIENT_ROUNDS);
@@ -83,25 +103,25 @@ class UpgradeIT {
           (node, release) -> {
             replace(node, release);
             load.awaitRounds(CLIENT_ROUNDS);
+            // The cluster is then mixed, or again all of 2.0.0.
+            if (node == nodes.get(1)) {
+              commands.assertRoundSucceeds();
+            }
           });
+      commands.assertRoundSucceeds();
     }
   }
 
   /** The former release's command stands for the apps' clients until their step. */
   @Test
-  void numberedStepsWorkInTheirOrder(@TempDir Path directory)
-      throws IOException, InterruptedException {
+  void numberedStepsWorkInTheirOrder(@TempDir Path directory) throws IOException {
     startCluster(Map.of("KMS_OPERATORS", DevChain.OWNER.address()));
     TestShell operator = cluster.asOwner();
-    ProcessBuilder app = new ProcessBuilder().redirectError(Redirect.INHERIT);
-    app.environment().putAll(cluster.clientSettings(directory));
-    app.environment().put("NOVA_KMS_APP_KEYS", directory.toString());
-    app.environment().put("NOVA_KMS_SETTINGS", nodes.getFirst().file("../cluster.env").toString());
-    app.environment().put("XDG_CACHE_HOME", directory.toString());
-    app.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    ReleasedCommands app = new ReleasedCommands(cluster, directory);
     Release client = Release.previous();
     cluster.client(nodes.getFirst()).put("key", "kept".getBytes(UTF_8), 0);
     Path backup = directory.resolve("before.backup");
+    assertThat(nodes).map(UpgradeIT::version).containsOnly("2.0.0");
 
     for (String step : numberedSteps()) {
       switch (step.replaceAll("[\\[\\]]", " ").strip().replaceFirst("^(\\S+) +(\\S+).*", "$1 $2")) {
@@ -123,12 +143,17 @@ class UpgradeIT {
         }
         default -> fail("no test follows the step: " + step);
       }
-      Process read = app.command(client.command().toString(), "kv", "get", "key").start();
-      assertThat(read.waitFor(Clusters.DEADLINE)).as(step).isTrue();
-      assertThat(read.getInputStream()).as(step).hasContent("kept");
+      assertThat(app.run(client, "nova-kms kv get key")).as(step).isEqualTo("kept");
     }
 
     assertThat(client).isEqualTo(Release.present());
+    assertThat(nodes).map(UpgradeIT::version).containsOnly(BuildVersion.VERSION);
+    assertThat(atFirstNode(operator, "restore", "--upload", backup, "--dry-run").ok().out())
+        .contains("opens completely");
+  }
+
+  private static String version(OperatedNode node) {
+    return node.status().requiredAt("/node/version").asString();
   }
 
   private static List<String> numberedSteps() throws IOException {
@@ -278,6 +303,10 @@ class UpgradeIT {
   /** The steps of the manual, for one node. */
   private void replace(OperatedNode node, Release release) {
     drainAndStop(node);
+    start(node, release);
+  }
+
+  private void start(OperatedNode node, Release release) {
     node.install(release);
     node.start();
     pace.awaitBoot(node);
