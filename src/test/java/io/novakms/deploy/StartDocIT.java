@@ -169,6 +169,23 @@ class StartDocIT {
             "budget 'daily' has no room");
   }
 
+  /** It shares this class with the other tests because the guide's ports are fixed. */
+  @Test
+  void guideOfThePreviousReleaseWorksOrNamesTheStep() throws Exception {
+    assertThat(GuideCommands.run("released", ReleasedGuide.pages(), QUICK_NODES))
+        .containsSubsequence(
+            "3 of 3 members serve",
+            "hello, cluster",
+            "opens completely",
+            "Copied 1 of 1",
+            "DB_PASSWORD",
+            "postgres://db.example/shop\nsk-example",
+            "Verified OK",
+            "Do the work here",
+            "1 REVOKED",
+            "generation 1");
+  }
+
   private static String firstCluster() throws IOException {
     String start = GuideCommands.pages("start");
     return start.substring(0, start.indexOf(ALERT));
