@@ -330,8 +330,7 @@ public final class CatchUp {
     if (!isCaughtUp && under.isPresent()) {
       isCaughtUp =
           members
-              .filter(known -> !known.all().isEmpty())
-              .filter(known -> waitingFor(known).isEmpty())
+              .filter(known -> !known.all().isEmpty() && waitingFor(known).isEmpty())
               .isPresent();
     }
     if (isCaughtUp) {

@@ -46,13 +46,13 @@ public record CaughtUpPoll(
   public List<Confirmation> confirmations(VerifiedSecret secret, List<Peer> peers) {
     List<CompletableFuture<Optional<Confirmation>>> calls =
         peers.stream().map(peer -> ask(secret, peer)).toList();
-    CompletableFuture<?> all = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
-    Waits.atMost(requestTime, all, scheduler);
+    Waits.atMost(requestTime, Waits.all(calls.stream()), scheduler);
     return calls.stream().flatMap(call -> call.getNow(Optional.empty()).stream()).toList();
   }
 
   private CompletableFuture<Optional<Confirmation>> ask(VerifiedSecret secret, Peer peer) {
-    ObjectNode request = ProvenTransport.emptyPush(self.get()).put(ASKS_POSITION, true);
+    ObjectNode request =
+        ProvenTransport.emptyPush(self.get(), Optional.empty()).put(ASKS_POSITION, true);
     return transport
         .sync(peer, request, Optional.of(secret.syncMac()), requestTime)
         .handle((response, failure) -> failure == null ? read(response) : Optional.empty());

@@ -65,12 +65,9 @@ public final class MasterSecretHandler implements SyncHandler {
             ? hybrid.seal(sealing, asked.hybrid().get().key(), secret, cluster.isPresent())
             : sealInFormerForm(terms, secret, image);
     Optional<HandoverProof> proof =
-        asked
-            .attestation()
-            .flatMap(
-                given ->
-                    handovers.prove(
-                        HandoverRole.ANSWER, request.proof(), sealed.ephemeralPublicKey()));
+        asked.attestation().isPresent()
+            ? handovers.prove(HandoverRole.ANSWER, request.proof(), sealed.ephemeralPublicKey())
+            : Optional.empty();
     return OriginRecord.addTo(
         new MasterSecretResponse(sealed, cluster, proof).toJson(), handovers.origins().of(secret));
   }

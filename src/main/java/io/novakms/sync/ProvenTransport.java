@@ -16,6 +16,7 @@ import io.novakms.peer.PeerKinds;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.Registration;
+import io.novakms.quorum.IncarnationView;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
 import java.util.List;
@@ -91,7 +92,8 @@ public final class ProvenTransport implements PeerTransport {
     if (mac.isEmpty() || !status.hasSecret() || isKnown(peer, status)) {
       return CompletableFuture.completedFuture(null);
     }
-    ObjectNode question = emptyPush(self.get()).put(DeltaHandler.REPORTS_ONLY, true);
+    ObjectNode question =
+        emptyPush(self.get(), Optional.empty()).put(DeltaHandler.REPORTS_ONLY, true);
     CompletableFuture<JsonNode> call =
         proven(peer, mac.get(), requestTime, client.sync(peer, question, mac, requestTime));
     CompletableFuture<?> noted =
@@ -126,9 +128,8 @@ public final class ProvenTransport implements PeerTransport {
   }
 
   /** Returns a request that changes nothing, and that native nodes also answer. */
-  static ObjectNode emptyPush(Wallet sender) {
-    return new DeltaRequest(Optional.of(sender), RecordData.of(List.of()), false, Optional.empty())
-        .toJson();
+  public static ObjectNode emptyPush(Wallet sender, Optional<IncarnationView> view) {
+    return new DeltaRequest(Optional.of(sender), RecordData.of(List.of()), false, view).toJson();
   }
 
   @Override

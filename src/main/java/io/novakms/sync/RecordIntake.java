@@ -39,20 +39,27 @@ import tools.jackson.databind.JsonNode;
  * and counted (protocol, sections 7 and 8). No record that passes can belong to another app than
  * the one it is merged for, as its value decrypts under that app's key only. Safe for use by many
  * threads.
+ *
+ * @param values decrypts, to check
+ * @param limits how long a value and how far in the future a record may be
+ * @param clock this node's wall clock
+ * @param apps tells which apps are registered
+ * @param durable returns once all that the store holds is as durable as this node makes it
+ * @param outcomes the number of records by the code of their {@link MergeOutcome}, or of the reason
+ *     for their refusal
+ * @param isLogged whether merged records go to the journal
  */
-public final class RecordIntake {
+public record RecordIntake(
+    DataStore store,
+    StoredValues values,
+    KmsConfig.Store limits,
+    Clock clock,
+    Apps apps,
+    Runnable durable,
+    Counts<String> outcomes,
+    boolean isLogged) {
   /** By how many bytes a stored value may exceed {@code MAX_KV_VALUE_SIZE_BYTES}. */
   private static final int VALUE_MARGIN_BYTES = 128;
-
-  private final DataStore store;
-  private final StoredValues values;
-  private final int maxValueBytes;
-  private final long maxSkewMs;
-  private final Clock clock;
-  private final Runnable durable;
-  private final Apps apps;
-  private final Counts<String> outcomes;
-  private final boolean isLogged;
 
   /** Tells which apps are registered; {@link RegisteredApps#of}. */
   @FunctionalInterface
@@ -61,15 +68,7 @@ public final class RecordIntake {
     Map<AppId, Standing> of(Set<AppId> apps, Wallet member);
   }
 
-  /**
-   * An intake of {@code store}.
-   *
-   * @param values decrypts, to check
-   * @param limits how long a value and how far in the future a record may be
-   * @param clock this node's wall clock
-   * @param apps tells which apps are registered
-   * @param durable returns once all that the store holds is as durable as this node makes it
-   */
+  /** Creates the intake of a node, which has counted nothing yet. */
   public RecordIntake(
       DataStore store,
       StoredValues values,
@@ -77,32 +76,12 @@ public final class RecordIntake {
       Clock clock,
       Apps apps,
       Runnable durable) {
-    this.apps = apps;
-    this.store = store;
-    this.values = values;
-    this.maxValueBytes = limits.maxValueBytes() + VALUE_MARGIN_BYTES;
-    this.maxSkewMs = limits.maxClockSkew().toMillis();
-    this.clock = clock;
-    this.durable = durable;
-    this.outcomes = new Counts<>(MergeStats.words());
-    this.isLogged = true;
-  }
-
-  private RecordIntake(RecordIntake logged) {
-    this.apps = logged.apps;
-    this.store = logged.store;
-    this.values = logged.values;
-    this.maxValueBytes = logged.maxValueBytes;
-    this.maxSkewMs = logged.maxSkewMs;
-    this.clock = logged.clock;
-    this.durable = () -> {};
-    this.outcomes = logged.outcomes;
-    this.isLogged = false;
+    this(store, values, limits, clock, apps, durable, new Counts<>(MergeStats.words()), true);
   }
 
   /** Returns an intake that keeps records only in memory, for a node whose journal is damaged. */
   public RecordIntake unlogged() {
-    return new RecordIntake(this);
+    return new RecordIntake(store, values, limits, clock, apps, () -> {}, outcomes, false);
   }
 
   /**
@@ -154,7 +133,7 @@ public final class RecordIntake {
    */
   public DataRecord read(VerifiedSecret secret, AppId app, JsonNode json) {
     try {
-      return checked(reader(app), secret.keys().dataKey(app), json, clock.millis() + maxSkewMs);
+      return checked(reader(app), secret.keys().dataKey(app), json, latestMs());
     } catch (RejectedException e) {
       throw new KmsException(Kind.BAD_REQUEST, "the record is refused: " + e.rejection().code(), e);
     }
@@ -207,22 +186,13 @@ public final class RecordIntake {
    * @throws KmsException UNAVAILABLE while it is being built
    */
   public StoreDigest digest(VerifiedSecret secret) {
-    return store
-        .under(secret.hash())
-        .digest(secret.hash())
-        .orElseThrow(
-            () ->
-                new KmsException(
-                    Kind.UNAVAILABLE,
-                    "this node is hashing its records under a new key; try again"));
+    String why = "this node is hashing its records under a new key; try again";
+    Optional<StoreDigest> built = store.under(secret.hash()).digest(secret.hash());
+    return built.orElseThrow(() -> new KmsException(Kind.UNAVAILABLE, why));
   }
 
-  /**
-   * The number of records by the code of their {@link MergeOutcome}, or of the reason for their
-   * refusal.
-   */
-  public Counts<String> outcomes() {
-    return outcomes;
+  private long latestMs() {
+    return clock.millis() + limits.maxClockSkew().toMillis();
   }
 
   private static Optional<Rejection> refusal(Standing standing) {
@@ -234,15 +204,15 @@ public final class RecordIntake {
   }
 
   private RecordReader reader(AppId app) {
-    return new RecordReader(
-        LedgerKeys.isNamespace(app) ? LedgerKeys.MAX_VALUE_BYTES : maxValueBytes);
+    int ofApps = limits.maxValueBytes() + VALUE_MARGIN_BYTES;
+    return new RecordReader(LedgerKeys.isNamespace(app) ? LedgerKeys.MAX_VALUE_BYTES : ofApps);
   }
 
   private final class Batch {
     private final KeyDerivation keys;
     private final RecordsUnderSecret stored;
     private final Wallet from;
-    private final long latest = clock.millis() + maxSkewMs;
+    private final long latest = latestMs();
 
     private final MergeStats stats = new MergeStats();
 

@@ -41,11 +41,9 @@ final class ClaimCodec {
         new ClaimCodec()
             .put(proposal.ballot().timeMs(), proposal.ballot().number())
             .put(kept.isCopied() ? 1 : 0, proposal.past().sinceMs());
-    proposal
-        .past()
-        .writes()
-        .forEach(
-            (name, did) -> codec.put(name).put(did.atMs()).put(did.version()).put(did.request()));
+    Map<String, Effect> writes = proposal.past().writes();
+    writes.forEach(
+        (name, did) -> codec.put(name).put(did.atMs()).put(did.version()).put(did.request()));
     return codec.entry(Kind.ACCEPTED, key, proposal.record());
   }
 

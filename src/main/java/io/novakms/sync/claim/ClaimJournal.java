@@ -229,9 +229,7 @@ final class ClaimJournal implements ClaimLog.Keeper {
 
   @Override
   public void describeAll(Consumer<ClaimEntry> to) {
-    member.memory.after(Optional.empty(), Integer.MAX_VALUE).stream()
-        .map(Map.Entry::getKey)
-        .forEach(key -> describe(key.app(), key.key(), to));
+    member.memory.all().forEach(kept -> describe(kept.getKey().app(), kept.getKey().key(), to));
   }
 
   @Override

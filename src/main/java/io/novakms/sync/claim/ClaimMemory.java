@@ -269,6 +269,10 @@ final class ClaimMemory {
     return rest.entrySet().stream().limit(most).toList();
   }
 
+  List<Map.Entry<RecordKey, Kept>> all() {
+    return after(Optional.empty(), Integer.MAX_VALUE);
+  }
+
   /**
    * Forgets what is of no more use.
    *
@@ -338,11 +342,8 @@ final class ClaimMemory {
 
   private void count(RecordKey recordKey, int keys, long growth) {
     bytes += growth;
-    apps.compute(
-        Account.of(recordKey),
-        (app, usage) -> {
-          Usage now = (usage == null ? Usage.NONE : usage).plus(keys, growth);
-          return now.keys() == 0 ? null : now;
-        });
+    Account account = Account.of(recordKey);
+    Usage now = apps.getOrDefault(account, Usage.NONE).plus(keys, growth);
+    apps.compute(account, (_, _) -> now.keys() == 0 ? null : now);
   }
 }

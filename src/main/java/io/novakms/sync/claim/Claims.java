@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -75,15 +76,13 @@ public final class Claims {
   final ClaimMember member;
   final ClaimNetwork network;
   final NativeMembers natives;
-
+  final DeltaPush push;
   final MemberJournals journals;
   final ClaimFetch fetch;
 
   private final DataStore store;
-  private final DeltaPush push;
   private final ClaimJournal journal;
   private final BooleanSupplier isUnusable;
-
   private final WaitingRequests waiting;
   private final Duration timeout;
   private volatile Optional<VerifiedSecret> latest = Optional.empty();
@@ -317,12 +316,9 @@ public final class Claims {
   /** Starts an operation, and returns a future that completes once its decision is stored. */
   CompletableFuture<Void> start(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
     Operation operation = new Operation(secret, recordKey, change, network);
-    CompletableFuture<Void> stored =
-        operation
-            .result()
-            .thenAcceptAsync(
-                decided -> decided.record().ifPresent(record -> commit(secret, recordKey, record)),
-                context.scheduler());
+    Consumer<Operation.Decided> keep =
+        decided -> decided.record().ifPresent(record -> commit(secret, recordKey, record));
+    CompletableFuture<Void> stored = operation.result().thenAcceptAsync(keep, context.scheduler());
     context.scheduler().execute(operation::claim);
     network.giveUpAfter(STALE, operation);
     return stored;
@@ -336,13 +332,8 @@ public final class Claims {
    */
   private void commit(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
     if (commitWithoutPush(secret, recordKey, record)) {
-      pushSoon();
+      push.pushSoon();
     }
-  }
-
-  /** Pushes the records that were committed without a push. */
-  void pushSoon() {
-    push.pushSoon();
   }
 
   /** As {@link #commit}, for a caller that pushes afterwards. Returns whether it was stored. */

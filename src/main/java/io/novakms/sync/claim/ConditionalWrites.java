@@ -268,11 +268,8 @@ public final class ConditionalWrites implements ClaimedKeys {
 
   private Job<Settled> settling(Unsettled write) {
     DataRecord record = write.record();
-    Turn turn =
-        new Turn(
-            new RecordKey(write.app(), record.key()),
-            new ChangeFunction.Replace(record, write.earlier()),
-            write.askedAt());
+    ChangeFunction change = new ChangeFunction.Replace(record, write.earlier());
+    Turn turn = new Turn(new RecordKey(write.app(), record.key()), change, write.askedAt());
     return new Job<>(
         turn, write.concern(), true, (decided, replicas) -> settled(record, decided, replicas));
   }
@@ -311,11 +308,8 @@ public final class ConditionalWrites implements ClaimedKeys {
     claims.know();
     String changing =
         "several members left at once; conditional writes wait until all nodes know it";
-    return nativeMembers()
-        .or(
-            () ->
-                Optional.of(new Refusal("members_left", changing))
-                    .filter(_ -> claims.recovery.isChanging()));
+    Optional<Refusal> membersLeft = Optional.of(new Refusal("members_left", changing));
+    return nativeMembers().or(() -> membersLeft.filter(_ -> claims.recovery.isChanging()));
   }
 
   private Optional<Refusal> nativeMembers() {
@@ -388,9 +382,9 @@ public final class ConditionalWrites implements ClaimedKeys {
 
     void push() {
       if (isPushDue) {
-        claims.pushSoon();
+        claims.push.pushSoon();
       }
-      held = awaited.isEmpty() ? List.of() : writes.holdAll(awaited);
+      held = awaited.isEmpty() ? List.of() : writes.holdAll(awaited, Optional.empty());
     }
 
     private <T> T storing(Supplier<T> work) {

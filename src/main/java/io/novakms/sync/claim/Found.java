@@ -143,15 +143,11 @@ record Found(
 
   /** The same as a record of {@code timeMs}, valid until the same moment. */
   Optional<DataRecord> at(long timeMs, VectorClock version) {
-    return record.map(
-        found ->
-            live(timeMs).isPresent()
-                ? new DataRecord(
-                    found.key(), found.ciphertext(), version, timeMs, rest(found, timeMs))
-                : new DataRecord(found.key(), null, version, timeMs, 0));
-  }
-
-  private static long rest(DataRecord found, long timeMs) {
-    return found.ttlMs() == 0 ? 0 : Math.max(1, found.expiresAtMs() - timeMs);
+    if (live(timeMs).isEmpty()) {
+      return record.map(found -> new DataRecord(found.key(), null, version, timeMs, 0));
+    }
+    DataRecord found = record.get();
+    long restMs = found.ttlMs() == 0 ? 0 : Math.max(1, found.expiresAtMs() - timeMs);
+    return Optional.of(new DataRecord(found.key(), found.ciphertext(), version, timeMs, restMs));
   }
 }

@@ -16,7 +16,9 @@ import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.claim.Operation.Decided;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.sync.push.ReplicatedWrites.Write;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +36,6 @@ public final class LedgerRegisters {
   private final SyncContext context;
   private final ReplicatedWrites writes;
   private final boolean isJournalled;
-  private final MemberJournals journals;
   private final Duration timeout;
   private final WaitingRequests waiting;
 
@@ -51,7 +52,6 @@ public final class LedgerRegisters {
     this.context = claims.context;
     this.writes = writes;
     this.isJournalled = isJournalled;
-    this.journals = claims.journals;
     this.timeout = timeout;
     this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
   }
@@ -109,7 +109,7 @@ public final class LedgerRegisters {
       operation.giveUp();
     }
     if (decided.result() instanceof ChangeFunction.Written
-        && (isJournalled || journals.mayExist())) {
+        && (isJournalled || claims.journals.mayExist())) {
       hold(secret, recordKey, decided.record().orElseThrow(), timeUntil(deadline));
     } else {
       decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
@@ -153,8 +153,9 @@ public final class LedgerRegisters {
   private void hold(
       VerifiedSecret secret, RecordKey recordKey, DataRecord record, Duration maxWait) {
     Runnable store = () -> claims.commitForAcknowledgement(secret, recordKey, record);
+    Write write = Write.decided(recordKey.app(), record, WriteConcern.MAJORITY, store);
     try {
-      writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store, maxWait);
+      writes.holdAll(List.of(write), Optional.of(maxWait)).getFirst().get();
     } catch (KmsException e) {
       throw undecided(recordKey.key(), e.getMessage());
     }
@@ -199,13 +200,13 @@ public final class LedgerRegisters {
       return new UndecidedException(
           ("no majority has confirmed the app's key records: " + why)
               + ". A change may still take effect, and repeating the request is safe"
-              + journals.awaitedConsent());
+              + claims.journals.awaitedConsent());
     }
     return new UndecidedException(
         "the state of the key's budgets is unknown: "
             + why
             + ". Nothing was signed. A charge may have been made. Repeat the same request soon: the"
             + " ledger does not charge its most recent payments again"
-            + journals.awaitedConsent());
+            + claims.journals.awaitedConsent());
   }
 }

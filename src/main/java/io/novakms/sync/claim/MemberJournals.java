@@ -85,17 +85,13 @@ public final class MemberJournals {
             || peers.get().wallets().stream()
                 .flatMap(member -> details(member).stream())
                 .anyMatch(PeerDetails::hasLostData);
+    String consent =
+        ". Member %s is closed with journal_needs_consent: start all members, and if it stays"
+            + " closed, an operator who trusts its disk must run 'nova-kms node"
+            + " read-older-journal --node %s'";
     return peers.get().peers().stream()
         .filter(this::needsConsent)
-        .map(
-            peer ->
-                ". Member "
-                    + peer.wallet()
-                    + " is closed with journal_needs_consent: start all members, and if it stays"
-                    + " closed, an operator who trusts its disk must run 'nova-kms node"
-                    + " read-older-journal --node "
-                    + peer.url()
-                    + "'")
+        .map(peer -> consent.formatted(peer.wallet(), peer.url()))
         .collect(Collectors.joining("", "", isAnyLost ? LOST + remedy() : awaitedMembers()));
   }
 

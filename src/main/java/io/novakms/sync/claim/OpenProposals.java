@@ -8,6 +8,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.KeyRecordName;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.sync.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +30,7 @@ public final class OpenProposals {
     this.claims = claims;
     this.secret = secret;
     claims.know();
-    claims
-        .memory
-        .after(Optional.empty(), Integer.MAX_VALUE)
-        .forEach(kept -> note(kept.getKey(), kept.getValue().accepted()));
+    claims.memory.all().forEach(kept -> note(kept.getKey(), kept.getValue().accepted()));
   }
 
   /**
@@ -54,10 +52,8 @@ public final class OpenProposals {
 
   /** Has a majority decide each key whose proposal the store lacks, and stores the results. */
   public CompletableFuture<Void> decide() {
-    return CompletableFuture.allOf(
-        unstored().stream()
-            .map(key -> claims.start(secret, key, new ChangeFunction.Read()))
-            .toArray(CompletableFuture<?>[]::new));
+    return Waits.all(
+        unstored().stream().map(key -> claims.start(secret, key, new ChangeFunction.Read())));
   }
 
   private List<RecordKey> unstored() {

@@ -105,7 +105,6 @@ final class Operation {
 
     private final Set<Wallet> members;
     private final Quorum quorum;
-
     private final Result ifAccepted;
     private final Map<Wallet, Reply> done = new HashMap<>();
     private final Set<Wallet> against = new HashSet<>();
@@ -296,7 +295,7 @@ final class Operation {
   void take(Round asked, Wallet member, Reply reply) {
     Runnable next;
     synchronized (this) {
-      if (asked != round || result.isDone()) {
+      if (isOver(asked)) {
         return;
       }
       if (reply.verdict() == Verdict.DONE) {
@@ -323,7 +322,7 @@ final class Operation {
   void failed(Round asked, Wallet member) {
     Runnable next;
     synchronized (this) {
-      if (asked != round || result.isDone()) {
+      if (isOver(asked)) {
         return;
       }
       asked.refused(member);
@@ -336,7 +335,7 @@ final class Operation {
   void expired(Round asked) {
     Runnable next;
     synchronized (this) {
-      if (asked != round || result.isDone()) {
+      if (isOver(asked)) {
         return;
       }
       if (!asked.isRefused) {

@@ -109,17 +109,16 @@ public final class OwnCopies {
     if (settled.isEmpty() && !isAgreed) {
       settled = member.settled.watch(key).filter(one -> record.isPresent());
     }
+    RecordStamp confirmed = forgotten.filter(_ -> record.isEmpty()).orElse(stamp);
+    List<DataRecord> rivals = rivals(record, settled, named.orElse(stamp));
     ReadResponse.Copy copy =
         new ReadResponse.Copy(
             stamp,
-            Optional.of(forgotten.filter(one -> record.isEmpty()).orElse(stamp))
-                .filter(one -> counts),
+            counts ? Optional.of(confirmed) : Optional.empty(),
             RecordStamp.of(open),
             open.isPresent() && !before.isVote(),
             RecordStamp.of(settled),
-            rivals(record, settled, named.orElse(stamp)).stream()
-                .mapToInt(DataRecord::chargedBytes)
-                .sum(),
+            rivals.stream().mapToInt(DataRecord::chargedBytes).sum(),
             kept.promised().timeMs() > Math.max(0, stamp.atMs()),
             isClaiming.test(key) || member.shown.isWriting(key));
     return new Held(copy, record, open, settled);

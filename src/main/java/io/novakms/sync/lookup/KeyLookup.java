@@ -135,18 +135,12 @@ final class KeyLookup {
   /** What is known, in words. */
   String describe(boolean isCaughtUp, Optional<Members> members) {
     int known = caughtUp.size() + (isCaughtUp ? 1 : 0);
+    String count = "%s of %s members confirm that there is none, but %s are needed";
     return "this node has no value for the key, and it is not known whether another member"
         + " has one: "
         + members
             .map(Members::majority)
-            .map(
-                all ->
-                    known
-                        + " of "
-                        + all.members()
-                        + " members confirm that there is none, but "
-                        + all.size()
-                        + " are needed")
+            .map(all -> count.formatted(known, all.members(), all.size()))
             .orElse("the members are not known yet")
         + members.map(legacy::describe).orElse("")
         + (quorum.isJoint() ? "; a pending membership change needs the former majority too" : "");

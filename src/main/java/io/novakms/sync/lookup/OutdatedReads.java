@@ -112,21 +112,18 @@ public final class OutdatedReads {
   }
 
   private RecordKey store(VerifiedSecret secret, RecordKey key, Map<Wallet, LookupResponse> held) {
-    held.forEach(
-        (member, response) -> {
-          Optional<JsonNode> later =
-              response
-                  .data()
-                  .json()
-                  .path(key.app().toString())
-                  .valueStream()
-                  .filter(json -> key.key().equals(json.path("key").stringValue(null)))
-                  .findFirst()
-                  .filter(json -> isLater(secret, key, json));
-          if (later.isPresent() && !stores(secret, key, later.get(), member)) {
-            throw unavailable("has changed");
-          }
-        });
+    for (Wallet member : held.keySet()) {
+      JsonNode ofApp = held.get(member).data().json().path(key.app().toString());
+      Optional<JsonNode> later =
+          ofApp
+              .valueStream()
+              .filter(json -> key.key().equals(json.path("key").stringValue(null)))
+              .findFirst()
+              .filter(json -> isLater(secret, key, json));
+      if (later.isPresent() && !stores(secret, key, later.get(), member)) {
+        throw unavailable("has changed");
+      }
+    }
     return key;
   }
 
@@ -189,11 +186,9 @@ public final class OutdatedReads {
       // fault.
       return false;
     }
-    return parts
-        .store()
-        .under(secret.hash())
-        .record(key.app(), key.key())
-        .map(own -> Merge.join(own, theirs, parts.store().clock().millis()).outcome().isMerged())
-        .orElse(true);
+    DataStore store = parts.store();
+    Optional<DataRecord> own = store.under(secret.hash()).record(key.app(), key.key());
+    return own.isEmpty()
+        || Merge.join(own.get(), theirs, store.clock().millis()).outcome().isMerged();
   }
 }

@@ -91,16 +91,15 @@ public final class Departures {
    * @param confirmed runs after each departure that a response confirms
    */
   void announce(VerifiedSecret secret, MembershipReport report, Runnable confirmed) {
-    unasked()
-        .forEach(
-            (peer, departure) ->
-                ask(secret, report, peer)
-                    .whenComplete(
-                        (hasLeft, failure) -> {
-                          if (ended(departure, failure == null && hasLeft)) {
-                            confirmed.run();
-                          }
-                        }));
+    for (Map.Entry<Peer, Departure> removed : unasked().entrySet()) {
+      ask(secret, report, removed.getKey())
+          .whenComplete(
+              (hasLeft, failure) -> {
+                if (ended(removed.getValue(), failure == null && hasLeft)) {
+                  confirmed.run();
+                }
+              });
+    }
   }
 
   private CompletableFuture<Boolean> ask(

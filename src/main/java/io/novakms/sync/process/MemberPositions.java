@@ -100,20 +100,19 @@ public final class MemberPositions {
 
   /** Returns the objection to a process of {@code member}, if any, and records nothing. */
   synchronized Optional<Objection> objectionTo(Wallet member, ProcessStatement statement) {
-    return Optional.ofNullable(heard.get(member))
-        .filter(last -> !last.process().equals(statement.id()))
-        // An objection that the last process has not read passes to its successor.
-        .map(
-            last ->
-                objection(member)
-                    .map(Objection::earlier)
-                    .filter(
-                        unread ->
-                            last.position().isBefore(unread.position())
-                                && !unread.process().equals(statement.id()))
-                    .orElse(last))
-        .filter(last -> statement.base().map(base -> base.isBefore(last.position())).orElse(true))
-        .map(last -> new Objection(statement.id(), last));
+    Heard last = heard.get(member);
+    if (last == null || last.process().equals(statement.id())) {
+      return Optional.empty();
+    }
+    // An objection that the last process has not read passes to its successor.
+    Heard known =
+        objection(member)
+            .map(Objection::earlier)
+            .filter(unread -> last.position().isBefore(unread.position()))
+            .filter(unread -> !unread.process().equals(statement.id()))
+            .orElse(last);
+    boolean isBehind = statement.base().map(base -> base.isBefore(known.position())).orElse(true);
+    return isBehind ? Optional.of(new Objection(statement.id(), known)) : Optional.empty();
   }
 
   /**

@@ -200,11 +200,8 @@ public final class OwnProcess {
 
   /** Returns whether this process is in the incarnation that it found in its journal. */
   boolean isContinued() {
-    return parts
-        .journal()
-        .flatMap(NodeJournal::base)
-        .filter(base -> base.incarnation() == parts.incarnations().incarnation())
-        .isPresent();
+    Optional<JournalPosition> base = parts.journal().flatMap(NodeJournal::base);
+    return base.isPresent() && base.get().incarnation() == parts.incarnations().incarnation();
   }
 
   TrustKeeper trust() {

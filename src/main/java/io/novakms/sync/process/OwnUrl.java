@@ -74,12 +74,8 @@ final class OwnUrl {
   synchronized void retain(PeerSet members) {
     blockingMembers = new Majority(1 + members.wallets().size()).recovery();
     long now = ticker.nanos();
-    verdicts
-        .entrySet()
-        .removeIf(
-            one ->
-                !members.mayBePeer(one.getKey())
-                    || now - one.getValue().at() > VERDICT_LIFETIME.toNanos());
+    verdicts.keySet().removeIf(member -> !members.mayBePeer(member));
+    verdicts.values().removeIf(heard -> now - heard.at() > VERDICT_LIFETIME.toNanos());
   }
 
   synchronized Target target() {

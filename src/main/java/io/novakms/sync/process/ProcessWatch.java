@@ -1,8 +1,6 @@
 package io.novakms.sync.process;
 
-import io.novakms.message.DeltaRequest;
 import io.novakms.message.DeltaResponse;
-import io.novakms.message.RecordData;
 import io.novakms.model.NotReady;
 import io.novakms.model.Wallet;
 import io.novakms.peer.HolderStatement;
@@ -10,6 +8,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.DeltaHandler;
+import io.novakms.sync.ProvenTransport;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.Waits;
 import java.time.Duration;
@@ -19,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -73,11 +74,7 @@ public final class ProcessWatch {
     }
     if (own.isContinued()) {
       underWay.clear();
-      CompletableFuture<?>[] all =
-          peers.peers().stream()
-              .map(peer -> announce(peer, secret))
-              .toArray(CompletableFuture<?>[]::new);
-      Waits.atMost(INTRODUCTION, CompletableFuture.allOf(all), context.scheduler());
+      await(peers.peers().stream().map(peer -> announce(peer, secret)));
     }
     fence.introduced();
     return own.isDuplicate() ? own.check(secret, peers) : Optional.empty();
@@ -99,11 +96,8 @@ public final class ProcessWatch {
   public CompletableFuture<?> push(Peer peer, VerifiedSecret secret) {
     return context
         .ask(peer, emptyPush(), secret)
-        .thenAccept(
-            response ->
-                DeltaResponse.of(response, 0, peer.wallet())
-                    .view()
-                    .ifPresent(context.catchUp()::learn));
+        .thenApply(response -> DeltaResponse.of(response, 0, peer.wallet()))
+        .thenAccept(ack -> ack.view().ifPresent(context.catchUp()::learn));
   }
 
   /**
@@ -123,16 +117,17 @@ public final class ProcessWatch {
    */
   public Map<Wallet, String> wholeMembers(VerifiedSecret secret, List<Peer> peers) {
     Map<Wallet, String> found = new ConcurrentHashMap<>();
-    CompletableFuture<?>[] all =
-        peers.stream()
-            .map(
-                peer ->
-                    exchangeReports(peer, secret)
-                        .thenApply(response -> stateIfWhole(peer.wallet(), response))
-                        .thenAccept(whole -> whole.ifPresent(is -> found.put(peer.wallet(), is))))
-            .toArray(CompletableFuture<?>[]::new);
-    Waits.atMost(INTRODUCTION, CompletableFuture.allOf(all), context.scheduler());
+    Function<Peer, CompletableFuture<?>> ask =
+        peer ->
+            exchangeReports(peer, secret)
+                .thenApply(response -> stateIfWhole(peer.wallet(), response))
+                .thenAccept(whole -> whole.ifPresent(is -> found.put(peer.wallet(), is)));
+    await(peers.stream().map(ask));
     return Map.copyOf(found);
+  }
+
+  private void await(Stream<? extends CompletableFuture<?>> calls) {
+    Waits.atMost(INTRODUCTION, Waits.all(calls), context.scheduler());
   }
 
   private Optional<String> stateIfWhole(Wallet member, JsonNode response) {
@@ -159,11 +154,6 @@ public final class ProcessWatch {
   }
 
   private ObjectNode emptyPush() {
-    return new DeltaRequest(
-            Optional.of(context.self().get()),
-            RecordData.of(List.of()),
-            false,
-            context.catchUp().reported())
-        .toJson();
+    return ProvenTransport.emptyPush(context.self().get(), context.catchUp().reported());
   }
 }

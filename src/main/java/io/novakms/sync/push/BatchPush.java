@@ -9,6 +9,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
+import io.novakms.quorum.IncarnationView;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.Change;
 import io.novakms.store.ChangeBatch;
@@ -29,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One batch of changes on its way to one peer. */
 final class BatchPush implements PushWindow.Push {
@@ -220,17 +222,12 @@ final class BatchPush implements PushWindow.Push {
       return CompletableFuture.completedFuture(DeltaResponse.ofNothing());
     }
     SyncContext context = tools.context();
-    DeltaRequest delta =
-        new DeltaRequest(
-            Optional.of(context.self().get()),
-            RecordData.of(batch),
-            order.isOurs(),
-            order.isOurs() ? context.catchUp().reported() : Optional.empty());
-    var call =
-        context
-            .transport()
-            .syncFromWorker(
-                order.peer(), delta.toJson(), Optional.of(signer.mac()), context.requestTime());
+    Optional<Wallet> self = Optional.of(context.self().get());
+    Optional<IncarnationView> view =
+        order.isOurs() ? context.catchUp().reported() : Optional.empty();
+    ObjectNode delta = new DeltaRequest(self, RecordData.of(batch), order.isOurs(), view).toJson();
+    Optional<SyncMac> mac = Optional.of(signer.mac());
+    var call = context.transport().syncFromWorker(order.peer(), delta, mac, context.requestTime());
     result.whenComplete((ack, failure) -> call.cancel(true));
     return call.thenApply(answer -> known(DeltaResponse.of(answer, batch.size(), wallet())));
   }

@@ -58,7 +58,7 @@ public final class DeltaPush {
   // All guarded by the lock of this object, which is never held while a feed is read or something
   // is sent.
   private final PeerReplicators replicators;
-  private final PushQueue queue = new PushQueue(PARALLEL);
+  private final PushQueue queue = new PushQueue();
   private final List<Flush> flushes = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
   private final PendingWrites writes = new PendingWrites();
@@ -105,16 +105,10 @@ public final class DeltaPush {
     this.feed = feed;
     this.health = health;
     this.ticker = context.ticker();
-    this.replicators =
-        new PeerReplicators(
-            health,
-            new BatchPush.Tools(
-                context,
-                feed,
-                health::answersAsOurs,
-                clock,
-                random::nextDouble,
-                this::skippableTo));
+    BatchPush.Tools tools =
+        new BatchPush.Tools(
+            context, feed, health::answersAsOurs, clock, random::nextDouble, this::skippableTo);
+    this.replicators = new PeerReplicators(health, tools);
   }
 
   /**
@@ -194,8 +188,7 @@ public final class DeltaPush {
     synchronized (this) {
       peers = replicators.all().stream().map(PeerReplicator::peer).toList();
     }
-    return CompletableFuture.allOf(
-        peers.stream().map(health::renew).toArray(CompletableFuture<?>[]::new));
+    return Waits.all(peers.stream().map(health::renew));
   }
 
   /** Begins the wait of a request's writes; see {@link WriteDeadlines}. */

@@ -30,7 +30,7 @@ final class PendingWrites {
     Place place = writes.remove(write);
     if (place != null) {
       byKey.get(place.recordKey()).remove(write);
-      byKey.remove(place.recordKey(), Set.of());
+      byKey.computeIfPresent(place.recordKey(), (_, others) -> others.isEmpty() ? null : others);
     }
   }
 

@@ -13,14 +13,8 @@ import java.util.Set;
  * more, goes to the end of the queue. Not thread-safe.
  */
 final class PushQueue {
-  private final int parallel;
   private final Set<PeerReplicator> running = new HashSet<>();
   private final Set<PeerReplicator> waiting = new LinkedHashSet<>();
-
-  /** An empty queue, from which {@code parallel} peers are served at once. */
-  PushQueue(int parallel) {
-    this.parallel = parallel;
-  }
 
   /**
    * Appends those of {@code replicators} that are due and not in the queue yet, those with the
@@ -38,7 +32,7 @@ final class PushQueue {
   /** The next peer to serve, from now on; empty where none waits, or no more may be served. */
   Optional<PeerReplicator> next(long now) {
     Iterator<PeerReplicator> inOrder = waiting.iterator();
-    while (running.size() < parallel && inOrder.hasNext()) {
+    while (running.size() < DeltaPush.PARALLEL && inOrder.hasNext()) {
       PeerReplicator replicator = inOrder.next();
       inOrder.remove();
       if (replicator.isDue(now)) {

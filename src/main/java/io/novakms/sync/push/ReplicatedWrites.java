@@ -178,26 +178,12 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * As {@link #writeAll(List)}, for {@code record}, which a majority of the members accepted: no
-   * promise stands against it.
+   * As {@link #writeAll(List)}, for {@linkplain Write#decided decided records}. A majority of the
+   * members has accepted them, so no promise stands against them.
    *
-   * @param store has it in the store afterwards, or what replaced it
    * @param maxWait ends the waits for the members and for the journal, whatever is travelling
    */
-  public Replicated hold(
-      AppId app, DataRecord record, WriteConcern asked, Runnable store, Duration maxWait) {
-    return runDecided(List.of(Write.decided(app, record, asked, store)), Optional.of(maxWait))
-        .get(0)
-        .get()
-        .orElseThrow();
-  }
-
-  /** Like {@link #hold} for several {@linkplain Write#decided decided records}. */
-  public List<Attempt<Optional<Replicated>>> holdAll(List<Write> writes) {
-    return runDecided(writes, Optional.empty());
-  }
-
-  private List<Attempt<Optional<Replicated>>> runDecided(
+  public List<Attempt<Optional<Replicated>>> holdAll(
       List<Write> writes, Optional<Duration> maxWait) {
     WriteDeadlines deadlines = push.deadlines(settings.timeout(), ticker.nanos(), maxWait);
     return new WriteRounds(this, deadlines).run(writes, true);

@@ -5,9 +5,11 @@ import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the members that held a later record before a plain write reached them. That record may
@@ -31,16 +33,14 @@ final class WriteOrder {
    * @param counter this node's counter in the write
    */
   Map<Wallet, Predecessor> objections(DataRecord write, long counter) {
-    Map<Wallet, Optional<Predecessor>> first = new HashMap<>();
-    reports.stream()
-        .filter(report -> report.counter() >= counter)
-        .forEach(report -> first.putIfAbsent(report.member(), report.predecessor()));
+    Set<Wallet> decided = new HashSet<>();
     Map<Wallet, Predecessor> objections = new HashMap<>();
-    first.forEach(
-        (member, predecessor) ->
-            predecessor
-                .filter(held -> held.objectsTo(write))
-                .ifPresent(held -> objections.put(member, held)));
+    for (Report report : reports) {
+      if (report.counter() >= counter && decided.add(report.member())) {
+        Optional<Predecessor> later = report.predecessor().filter(held -> held.objectsTo(write));
+        later.ifPresent(held -> objections.put(report.member(), held));
+      }
+    }
     return objections;
   }
 }

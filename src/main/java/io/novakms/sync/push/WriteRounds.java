@@ -117,7 +117,8 @@ final class WriteRounds {
   }
 
   /**
-   * Has claims decide writes that met a promise. {@link #holdAll} counts those that are decided.
+   * Has claims decide writes that met a promise. {@link ReplicatedWrites#holdAll} counts those that
+   * are decided.
    */
   private void settle(List<Started> writes) {
     if (writes.isEmpty()) {

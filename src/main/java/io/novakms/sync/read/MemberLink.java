@@ -225,7 +225,6 @@ final class MemberLink {
   }
 
   private void ended(Message message, long sentAt, Boolean counts, Throwable failure) {
-
     synchronized (this) {
       isBulkInFlight &= !message.isBulk();
       if (!message.isBulk()) {

@@ -254,12 +254,9 @@ final class Poll implements AutoCloseable {
           : "the members did not agree on it, and too few can decide an interrupted write"
               + missingFrom(withClaims);
     }
-    return counted.size()
-        + " of "
-        + (others.size() + 1)
-        + " members confirm their copy, but "
-        + new Majority(others.size() + 1).size()
-        + " are needed"
+    Majority all = new Majority(others.size() + 1);
+    return "%s of %s members confirm their copy, but %s are needed"
+            .formatted(counted.size(), all.members(), all.size())
         + (quorum.isJoint()
             ? ", and a pending membership change needs the former majority too"
             : "")

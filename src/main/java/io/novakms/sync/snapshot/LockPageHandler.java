@@ -56,11 +56,8 @@ public record LockPageHandler(
 
   /** After a long absence, a node opens its journal only once another member serves. */
   private boolean isAboutToRead() {
-    return closedFor
-        .get()
-        .filter(Reason::isStartStep)
-        .filter(reason -> reason != Reason.AWAITING_SNAPSHOT || !snapshot.isReturning())
-        .isPresent();
+    Optional<Reason> step = closedFor.get().filter(Reason::isStartStep);
+    return step.isPresent() && (step.get() != Reason.AWAITING_SNAPSHOT || !snapshot.isReturning());
   }
 
   private LockPage page(Copy copy, SecretHash secret, Optional<String> after) {

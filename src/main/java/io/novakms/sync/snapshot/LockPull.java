@@ -234,13 +234,9 @@ public final class LockPull {
 
     /** A member of release 2.0.0 that awaits a snapshot may be waiting for this node to serve. */
     private static boolean isStarting(PeerStatus status, boolean givesPages) {
-      return status
-          .details()
-          .reason()
-          .flatMap(Reason::of)
-          .filter(Reason::isStartStep)
-          .filter(reason -> givesPages || reason != Reason.AWAITING_SNAPSHOT)
-          .isPresent();
+      Optional<Reason> step =
+          status.details().reason().flatMap(Reason::of).filter(Reason::isStartStep);
+      return step.isPresent() && (givesPages || step.get() != Reason.AWAITING_SNAPSHOT);
     }
 
     private void request(Peer peer) {

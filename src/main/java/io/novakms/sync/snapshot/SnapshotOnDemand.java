@@ -70,13 +70,9 @@ public final class SnapshotOnDemand {
       under = secret.hash();
     }
     Duration time = Duration.ofNanos(end - context.ticker().nanos());
-    SnapshotTransfer transfer =
-        new SnapshotTransfer(
-            context,
-            intake,
-            secret,
-            new SnapshotTransfer.Source(peer, status.get(), false, time),
-            Optional.ofNullable(cursors.remove(peer.wallet())));
+    SnapshotTransfer.Source source = new SnapshotTransfer.Source(peer, status.get(), false, time);
+    Optional<String> from = Optional.ofNullable(cursors.remove(peer.wallet()));
+    SnapshotTransfer transfer = new SnapshotTransfer(context, intake, secret, source, from);
     SnapshotTransfer.End ended;
     try {
       ended = transfer.run(peer, end, progress -> {});

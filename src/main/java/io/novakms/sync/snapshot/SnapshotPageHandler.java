@@ -59,19 +59,15 @@ public record SnapshotPageHandler(
     boolean isEmpty = TransferJson.isWithoutRecords(request.inner());
     ChangeBatch page = isEmpty ? new ChangeBatch(List.of(), from, true) : read(from, limit);
     UUID epoch = feed.epoch();
+    Optional<String> next =
+        Optional.of(new SnapshotCursor(epoch, page.position()).toString()).filter(_ -> page.more());
+    RecordData data = RecordData.of(page.changes());
+    // Of a memory that ended meanwhile it is not known what the page is from.
+    boolean isKnown =
+        asked.view().isPresent() && memory.view().incarnation() == catchUp.incarnation();
+    Optional<MemoryState> source = isKnown ? Optional.of(memory) : Optional.empty();
     ObjectNode response =
-        new SnapshotPageResponse(
-                RecordData.of(page.changes()),
-                Optional.of(new SnapshotCursor(epoch, page.position()).toString())
-                    .filter(next -> page.more()),
-                Optional.of(epoch.toString()),
-                // Of a memory that ended meanwhile it is not known what the page is from.
-                Optional.of(memory)
-                    .filter(
-                        reported ->
-                            asked.view().isPresent()
-                                && reported.view().incarnation() == catchUp.incarnation()))
-            .toJson();
+        new SnapshotPageResponse(data, next, Optional.of(epoch.toString()), source).toJson();
     return isEmpty ? TransferJson.markWithoutRecords(response) : response;
   }
 

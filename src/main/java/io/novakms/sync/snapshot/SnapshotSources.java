@@ -147,15 +147,9 @@ final class SnapshotSources {
     }
     boolean allTried = allTried(peers);
     int unknown = peers.unknown().size();
-    String asked =
-        tried.size()
-            + " of "
-            + Plural.of(peers.peers().size(), "peer")
-            + " tried"
-            + lastFailure
-            + (unknown == 0
-                ? ""
-                : "; " + unknown + " more members whose record on the chain is unknown");
+    String tries = tried.size() + " of " + Plural.of(peers.peers().size(), "peer") + " tried";
+    String unread = "; " + unknown + " more members whose record on the chain is unknown";
+    String asked = tries + lastFailure + (unknown == 0 ? "" : unread);
     if (allTried) {
       tried.clear();
       waiting.clear();
