@@ -1,13 +1,10 @@
 package io.novakms.transport;
 
 import io.novakms.tee.CapsuleTransport.Answer;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import okio.Buffer;
-import okio.BufferedSource;
-import okio.Okio;
-import okio.Source;
 
 /**
  * Reads the answers of a connection, one after the other (RFC 9112). Each has one reading or none:
@@ -21,16 +18,26 @@ final class CapsuleAnswerReader {
   private static final int NOT_MODIFIED = 304;
   private static final int HEX = 16;
 
-  private final BufferedSource source;
+  private final Source source;
+  private final byte[] buffer = new byte[MAX_LINE_BYTES];
+  private int next;
+  private int filled;
   private boolean isReusable;
 
+  /** Where the bytes come from. */
+  @FunctionalInterface
+  interface Source {
+    /** Puts some into {@code bytes}, and returns how many; -1 where no more come. */
+    int read(byte[] bytes) throws IOException;
+  }
+
   CapsuleAnswerReader(Source source) {
-    this.source = Okio.buffer(source);
+    this.source = source;
   }
 
   /** Whether another answer can follow the last one. */
   boolean isReusable() {
-    return isReusable && source.getBuffer().size() == 0;
+    return isReusable && next == filled;
   }
 
   /** The next answer, whose body has at most {@code limit} bytes. */
@@ -46,16 +53,16 @@ final class CapsuleAnswerReader {
     }
     Head head = head();
     isReusable = first.charAt(7) == '1' && !head.closes() && head.hasEnd();
-    Buffer body = new Buffer();
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
     if (status == NO_CONTENT || status == NOT_MODIFIED) {
-      return new Answer(status, body.readByteArray());
+      return new Answer(status, body.toByteArray());
     }
     if (head.isChunked()) {
       chunks(body, limit);
     } else {
       copy(head.length(), body, limit);
     }
-    return new Answer(status, body.readByteArray());
+    return new Answer(status, body.toByteArray());
   }
 
   /**
@@ -101,7 +108,7 @@ final class CapsuleAnswerReader {
     return colon == name.length() && line.regionMatches(true, 0, name, 0, colon);
   }
 
-  private void chunks(Buffer body, long limit) throws IOException {
+  private void chunks(ByteArrayOutputStream body, long limit) throws IOException {
     long length;
     do {
       String line = line();
@@ -116,30 +123,55 @@ final class CapsuleAnswerReader {
   }
 
   /** Appends {@code length} bytes to {@code body}, or all that come where that is the largest. */
-  private void copy(long length, Buffer body, long limit) throws IOException {
-    long room = limit - body.size();
-    if (length > room && source.request(room + 1)) {
-      throw new IOException("the answer is longer than " + limit + " bytes");
+  private void copy(long length, ByteArrayOutputStream body, long limit) throws IOException {
+    for (long left = length; left > 0; ) {
+      if (next == filled && !fill()) {
+        if (length == Long.MAX_VALUE) {
+          return;
+        }
+        throw new EOFException("the connection ended within an answer");
+      }
+      int now = (int) Math.min(left, filled - next);
+      if (body.size() + now > limit) {
+        throw new IOException("the answer is longer than " + limit + " bytes");
+      }
+      body.write(buffer, next, now);
+      next += now;
+      left -= now;
     }
-    if (length != Long.MAX_VALUE && !source.request(length)) {
-      throw new EOFException("the connection ended within an answer");
-    }
-    source.readFully(body, Math.min(length, source.getBuffer().size()));
   }
 
   /** The next line, without its end. */
   private String line() throws IOException {
-    long end = source.indexOf((byte) '\n', 0, MAX_LINE_BYTES + 1);
-    if (end < 0) {
-      throw source.getBuffer().size() > MAX_LINE_BYTES
-          ? unreadable("a line that is too long")
-          : new EOFException("the connection ended within an answer's head");
+    String line = "";
+    while (true) {
+      if (next == filled && !fill()) {
+        throw new EOFException("the connection ended within an answer's head");
+      }
+      int from = next;
+      while (next < filled && buffer[next] != '\n') {
+        next++;
+      }
+      String part = new String(buffer, from, next - from, StandardCharsets.ISO_8859_1);
+      line = line.isEmpty() ? part : line + part;
+      if (line.length() > MAX_LINE_BYTES) {
+        throw unreadable("a line that is too long");
+      }
+      if (next < filled) {
+        next++;
+        int end = line.length() - 1;
+        if (end < 0 || line.charAt(end) != '\r') {
+          throw unreadable("the end of a line");
+        }
+        return line.substring(0, end);
+      }
     }
-    String line = source.readString(end + 1, StandardCharsets.ISO_8859_1);
-    if (!line.endsWith("\r\n")) {
-      throw unreadable("the end of a line");
-    }
-    return line.substring(0, line.length() - 2);
+  }
+
+  private boolean fill() throws IOException {
+    next = 0;
+    filled = Math.max(source.read(buffer), 0);
+    return filled > 0;
   }
 
   private static long number(String digits, int radix) throws IOException {

@@ -3,6 +3,7 @@ package io.novakms.transport;
 import io.novakms.config.TypedUrl;
 import io.novakms.tee.CapsuleTransport.Answer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -18,10 +19,6 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import okio.AsyncTimeout;
-import okio.Buffer;
-import okio.ForwardingSource;
-import okio.Okio;
-import okio.Source;
 
 /**
  * A connection to the Capsule API, for one request after the other. Whatever the other side does,
@@ -45,15 +42,13 @@ final class CapsuleConnection {
 
   private CapsuleConnection(Socket socket) throws IOException {
     this.socket = socket;
-    Source timed =
-        new ForwardingSource(Okio.source(socket.getInputStream())) {
-          @Override
-          public long read(Buffer sink, long byteCount) throws IOException {
-            socket.setSoTimeout(millisUntil(end));
-            return super.read(sink, byteCount);
-          }
-        };
-    this.answers = new CapsuleAnswerReader(timed);
+    InputStream in = socket.getInputStream();
+    this.answers =
+        new CapsuleAnswerReader(
+            bytes -> {
+              socket.setSoTimeout(millisUntil(end));
+              return in.read(bytes);
+            });
   }
 
   /**
@@ -132,12 +127,17 @@ final class CapsuleConnection {
         };
     watch.timeout(millisUntil(end), TimeUnit.MILLISECONDS);
     watch.enter();
+    IOException failure = null;
     try {
       socket.getOutputStream().write(request);
-    } finally {
-      if (watch.exit()) {
-        throw new InterruptedIOException("the request was not taken in time");
-      }
+    } catch (IOException e) {
+      failure = e;
+    }
+    if (watch.exit()) {
+      throw new InterruptedIOException("the request was not taken in time");
+    }
+    if (failure != null) {
+      throw failure;
     }
   }
 

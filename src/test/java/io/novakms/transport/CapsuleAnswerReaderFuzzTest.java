@@ -7,12 +7,10 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.novakms.model.Hex;
 import io.novakms.tee.CapsuleTransport.Answer;
 import io.novakms.testing.Edits;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
-import okio.Buffer;
-import okio.ForwardingSource;
-import okio.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -52,15 +50,12 @@ class CapsuleAnswerReaderFuzzTest {
   }
 
   private static Optional<String> read(byte[] bytes, int packetBytes) {
-    Source packets =
-        new ForwardingSource(new Buffer().write(bytes)) {
-          @Override
-          public long read(Buffer sink, long byteCount) throws IOException {
-            return super.read(sink, Math.min(byteCount, packetBytes));
-          }
-        };
+    ByteArrayInputStream in = new ByteArrayInputStream(bytes);
     try {
-      Answer answer = new CapsuleAnswerReader(packets).read(LIMIT);
+      Answer answer =
+          new CapsuleAnswerReader(
+                  buffer -> in.read(buffer, 0, Math.min(buffer.length, packetBytes)))
+              .read(LIMIT);
       assertThat(answer.body()).hasSizeLessThanOrEqualTo(LIMIT);
       return Optional.of(answer.status() + Hex.encode(answer.body()));
     } catch (IOException e) {
