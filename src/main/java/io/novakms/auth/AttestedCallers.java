@@ -1,11 +1,11 @@
 package io.novakms.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.attestation.EnclaveKey;
+import io.novakms.cache.Caches;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -38,13 +38,7 @@ public final class AttestedCallers {
   public AttestedCallers(AttestationVerifier verifier, Eip191 signatures, Ticker ticker) {
     this.verifier = verifier;
     this.signatures = signatures;
-    this.proven =
-        Caffeine.newBuilder()
-            .maximumSize(MAX_CALLERS)
-            .expireAfterWrite(REMEMBERED)
-            .ticker(ticker::nanos)
-            .executor(Runnable::run)
-            .build();
+    this.proven = Caches.expiring(MAX_CALLERS, REMEMBERED, ticker);
   }
 
   /**

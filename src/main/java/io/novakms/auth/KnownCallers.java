@@ -1,7 +1,7 @@
 package io.novakms.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -25,18 +25,8 @@ public final class KnownCallers {
 
   /** Creates an empty set; {@code ticker} measures the day. */
   KnownCallers(Ticker ticker) {
-    this.wallets = cache(ticker);
-    this.holders = cache(ticker);
-  }
-
-  private static Cache<Wallet, Boolean> cache(Ticker ticker) {
-    return Caffeine.newBuilder()
-        .maximumSize(MOST)
-        .expireAfterWrite(KNOWN)
-        .ticker(ticker::nanos)
-        // Evicting here, not on a pool of the JVM that belongs to the server.
-        .executor(Runnable::run)
-        .build();
+    this.wallets = Caches.expiring(MOST, KNOWN, ticker);
+    this.holders = Caches.expiring(MOST, KNOWN, ticker);
   }
 
   /** Replaces the operators. */

@@ -1,11 +1,11 @@
 package io.novakms.auth;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.TokensInheritanceStrategy;
+import io.novakms.cache.Caches;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -95,12 +95,7 @@ public final class RateLimiter {
     this.advice = advice;
     TickerMeter meter = new TickerMeter(ticker);
     this.buckets =
-        Caffeine.newBuilder()
-            .maximumSize(MAX_CLIENTS)
-            .expireAfterAccess(remembered)
-            .ticker(ticker::nanos)
-            // Evicting here, not on a pool of the JVM that belongs to the server.
-            .executor(Runnable::run)
+        Caches.whileUsed(MAX_CLIENTS, remembered, ticker)
             .build(
                 client -> new Allowance(this.rates.apply(client).orElse(Integer.MAX_VALUE), meter));
   }

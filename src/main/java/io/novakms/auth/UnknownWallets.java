@@ -1,7 +1,7 @@
 package io.novakms.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -18,13 +18,7 @@ public final class UnknownWallets {
 
   UnknownWallets(int perMinute, Ticker ticker) {
     this.addresses = new RateLimiter(perMinute, ticker);
-    this.charged =
-        Caffeine.newBuilder()
-            .maximumSize(RateLimiter.MAX_CLIENTS)
-            .expireAfterWrite(Duration.ofMinutes(1))
-            .ticker(ticker::nanos)
-            .executor(Runnable::run)
-            .build();
+    this.charged = Caches.expiring(RateLimiter.MAX_CLIENTS, Duration.ofMinutes(1), ticker);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.novakms.handover;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
@@ -10,6 +9,7 @@ import io.novakms.audit.Actor;
 import io.novakms.audit.AuditEvent;
 import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditLog;
+import io.novakms.cache.Caches;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
 import io.novakms.diagnostics.Counts;
@@ -90,8 +90,7 @@ public final class Handovers {
               .flatMap(
                   side -> Stream.of(Verdict.values()).map(verdict -> new Judged(side, verdict)))
               .toList());
-  private final Cache<Wallet, ProvenImage> findings =
-      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+  private final Cache<Wallet, ProvenImage> findings = Caches.bounded(MAX_PEERS);
 
   /**
    * Handovers of one node.

@@ -1,8 +1,8 @@
 package io.novakms.handover;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.attestation.EnclaveKey;
+import io.novakms.cache.Caches;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.HybridBox;
@@ -43,8 +43,7 @@ public final class HybridHandovers {
   private final Supplier<BigInteger> chainId;
 
   /** A refused peer asks again at each tick, but is named in the log only once. */
-  private final Cache<Wallet, Boolean> refused =
-      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+  private final Cache<Wallet, Boolean> refused = Caches.bounded(MAX_PEERS);
 
   HybridHandovers(
       boolean isRequired,

@@ -1,7 +1,7 @@
 package io.novakms.metrics;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.novakms.cache.Caches;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import java.util.HashMap;
@@ -23,11 +23,7 @@ public final class AppLoads {
 
   AppLoads(Ticker ticker) {
     this.apps =
-        Caffeine.newBuilder()
-            .maximumSize(MAX_APPS)
-            .expireAfterAccess(RecentRequests.WINDOW)
-            .ticker(ticker::nanos)
-            .executor(Runnable::run)
+        Caches.whileUsed(MAX_APPS, RecentRequests.WINDOW, ticker)
             .build(app -> new RecentRequests(ticker, STEPS));
   }
 

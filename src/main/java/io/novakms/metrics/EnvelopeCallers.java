@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toMap;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
@@ -36,17 +36,8 @@ public final class EnvelopeCallers {
   private record Caller(AppId app, Wallet wallet) {}
 
   EnvelopeCallers(Ticker ticker) {
-    this.apps = cache(AppLoads.MAX_APPS, ticker);
-    this.wallets = cache(MAX_WALLETS, ticker);
-  }
-
-  private static <K> Cache<K, Boolean> cache(int size, Ticker ticker) {
-    return Caffeine.newBuilder()
-        .maximumSize(size)
-        .expireAfterWrite(WINDOW)
-        .ticker(ticker::nanos)
-        .executor(Runnable::run)
-        .build();
+    this.apps = Caches.expiring(AppLoads.MAX_APPS, WINDOW, ticker);
+    this.wallets = Caches.expiring(MAX_WALLETS, WINDOW, ticker);
   }
 
   /** Notes a call of {@code wallet} for {@code app} that used no channel. */

@@ -1,7 +1,7 @@
 package io.novakms.peer;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -35,13 +35,7 @@ final class NextNonces {
   NextNonces(Duration lifetime, Ticker ticker) {
     this.ticker = ticker;
     this.lifetimeNanos = lifetime.toNanos();
-    this.nonces =
-        Caffeine.newBuilder()
-            .maximumSize(MAX_PEERS)
-            .expireAfterAccess(lifetime)
-            .ticker(ticker::nanos)
-            .executor(Runnable::run)
-            .build();
+    this.nonces = Caches.whileUsed(MAX_PEERS, lifetime, ticker).build();
   }
 
   /** Whether {@code text} may be signed as a nonce: short, and of Base64's alphabet. */

@@ -1,8 +1,8 @@
 package io.novakms.peer;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.auth.Binding;
+import io.novakms.cache.Caches;
 import io.novakms.model.Wallet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,12 +20,10 @@ public final class PeerKinds {
 
   private record Stated(PeerKind kind, int number) {}
 
-  private final Cache<Registration, Stated> stated =
-      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+  private final Cache<Registration, Stated> stated = Caches.bounded(MAX_PEERS);
 
   /** The members that have fallen silent or restarted since their latest statement. */
-  private final Cache<Registration, Boolean> doubted =
-      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+  private final Cache<Registration, Boolean> doubted = Caches.bounded(MAX_PEERS);
 
   private final AtomicInteger agreed = new AtomicInteger(ProtocolNumber.NONE);
 

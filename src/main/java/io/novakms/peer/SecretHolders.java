@@ -1,7 +1,7 @@
 package io.novakms.peer;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -16,8 +16,7 @@ public final class SecretHolders {
 
   private record Holder(Wallet wallet, TeePublicKey key, String syncKey) {}
 
-  private final Cache<Holder, Boolean> holders =
-      Caffeine.newBuilder().maximumSize(MAX_PROOFS).executor(Runnable::run).build();
+  private final Cache<Holder, Boolean> holders = Caches.bounded(MAX_PROOFS);
 
   /** Records that {@code peer} has proved that it holds the secret of {@code mac}. */
   public void add(Peer peer, SyncMac mac) {

@@ -1,7 +1,7 @@
 package io.novakms.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
@@ -118,12 +118,13 @@ public final class AppAuthorizer {
         new SharedLookups(
             directory, this::keep, () -> gathering(members.getAsInt(), ttl), ticker, scheduler);
     this.failures = new LookupFailures(ticker);
-    this.formerRefusals = cache(REFUSAL_MEMORY, ticker);
+    this.formerRefusals = Caches.expiring(Permissions.MAX_KEPT, REFUSAL_MEMORY, ticker);
     this.waiting = new Permits(WAITING_AT_ONCE, scheduler);
     this.waitingAgain = new Permits(WAITING_AGAIN_AT_ONCE, scheduler);
     this.permissions = new Permissions(ttl, retention, ticker);
     this.recent = new RecentCallers(directory, permissions, ticker, scheduler);
-    this.refusals = cache(ttl.compareTo(REFUSAL_TTL) < 0 ? ttl : REFUSAL_TTL, ticker);
+    Duration refusalTtl = ttl.compareTo(REFUSAL_TTL) < 0 ? ttl : REFUSAL_TTL;
+    this.refusals = Caches.expiring(Permissions.MAX_KEPT, refusalTtl, ticker);
   }
 
   /**
@@ -178,15 +179,6 @@ public final class AppAuthorizer {
   /** Hits: a permission or a refusal was cached. Misses: neither was. */
   public CacheCounts counts() {
     return new CacheCounts(hits.sum(), misses.sum());
-  }
-
-  private static <V> Cache<Wallet, V> cache(Duration ttl, Ticker ticker) {
-    return Caffeine.newBuilder()
-        .maximumSize(Permissions.MAX_KEPT)
-        .expireAfterWrite(ttl)
-        .ticker(ticker::nanos)
-        .executor(Runnable::run)
-        .build();
   }
 
   /**

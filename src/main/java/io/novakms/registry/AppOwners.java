@@ -1,7 +1,7 @@
 package io.novakms.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -50,7 +50,7 @@ public final class AppOwners {
     this.ttl = ttl;
     this.ticker = ticker;
     this.readings = new Permits(MAX_READINGS, scheduler);
-    this.cache = Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
+    this.cache = Caches.bounded(MAX_CACHED);
   }
 
   /** Returns the enrollment of {@code app} from a new reading, and fails as {@link #of} does. */

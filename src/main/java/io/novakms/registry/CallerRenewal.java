@@ -1,7 +1,7 @@
 package io.novakms.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.CallResults;
@@ -28,7 +28,7 @@ final class CallerRenewal {
 
   /** Only hashes are kept, because a record has about a kilobyte of hex. */
   private final Cache<Wallet, Map<ContractRead, String>> remembered =
-      Caffeine.newBuilder().maximumSize(Permissions.MAX_KEPT).executor(Runnable::run).build();
+      Caches.bounded(Permissions.MAX_KEPT);
 
   CallerRenewal(PinnedReads reads, AppRegistryContract apps) {
     this.reads = reads;

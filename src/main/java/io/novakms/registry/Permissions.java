@@ -1,7 +1,7 @@
 package io.novakms.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
@@ -67,13 +67,7 @@ final class Permissions {
   Permissions(Duration ttl, Duration retention, Ticker ticker) {
     this.ttl = ttl;
     this.ticker = ticker;
-    this.kept =
-        Caffeine.newBuilder()
-            .maximumSize(MAX_KEPT)
-            .expireAfterWrite(ttl.plus(retention))
-            .ticker(ticker::nanos)
-            .executor(Runnable::run)
-            .build();
+    this.kept = Caches.expiring(MAX_KEPT, ttl.plus(retention), ticker);
   }
 
   /** Returns the permission of {@code wallet} unless it had expired at {@code nanos}. */

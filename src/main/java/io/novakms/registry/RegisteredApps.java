@@ -1,7 +1,7 @@
 package io.novakms.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.AppId;
 import io.novakms.model.Permits;
@@ -90,13 +90,9 @@ public final class RegisteredApps {
     this.register = register;
     this.patience = patience;
     this.permits = new Permits(READINGS_AT_ONCE, scheduler);
-    this.known = builder(ticker).maximumSize(MOST_KNOWN).build();
-    this.none = builder(ticker).maximumSize(MOST_KNOWN).expireAfterWrite(NONE_KEPT).build();
-    this.madeUp = builder(ticker).maximumSize(MOST_KNOWN).expireAfterWrite(MADE_UP_KEPT).build();
-  }
-
-  private static Caffeine<Object, Object> builder(Ticker ticker) {
-    return Caffeine.newBuilder().ticker(ticker::nanos).executor(Runnable::run);
+    this.known = Caches.bounded(MOST_KNOWN);
+    this.none = Caches.expiring(MOST_KNOWN, NONE_KEPT, ticker);
+    this.madeUp = Caches.expiring(MOST_KNOWN, MADE_UP_KEPT, ticker);
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.novakms.sync;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.auth.Binding;
+import io.novakms.cache.Caches;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
@@ -38,8 +38,7 @@ public final class HolderProofs {
   private final Supplier<Wallet> self;
   private final Supplier<PeerSet> peers;
   private final Ticker ticker;
-  private final Cache<Subject, Attempt> attempts =
-      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+  private final Cache<Subject, Attempt> attempts = Caches.bounded(MAX_PEERS);
 
   private record Subject(Registration registration, String syncKey) {}
 

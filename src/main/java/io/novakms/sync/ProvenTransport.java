@@ -1,7 +1,7 @@
 package io.novakms.sync;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.cache.Caches;
 import io.novakms.crypto.SyncMac;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.RecordData;
@@ -45,8 +45,7 @@ public final class ProvenTransport implements PeerTransport {
   private final Duration requestTime;
 
   /** The epoch in each member's status when it last answered the question about its kind. */
-  private final Cache<Registration, Optional<String>> identifiedIn =
-      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+  private final Cache<Registration, Optional<String>> identifiedIn = Caches.bounded(MAX_PEERS);
 
   /** Wraps {@code client}; {@code requestTime} is the time limit of one request. */
   public ProvenTransport(

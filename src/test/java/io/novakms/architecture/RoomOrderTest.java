@@ -27,6 +27,7 @@ class RoomOrderTest {
   private static final List<String> ROOMS =
       List.of(
           "model",
+          "cache",
           "diagnostics",
           "config",
           "crypto",
