@@ -55,8 +55,7 @@ public final class PeerProof {
     }
     // The route tells requests apart even if a restart has made this node forget its signatures.
     String route = "/sync?r=" + unique();
-    return new Signed(
-        recipient, tee.wallet(), nonce, timestamp, tee.signProof(message), now, route);
+    return new Signed(recipient, tee.wallet(), nonce, tee.signProof(message), now, route);
   }
 
   /** Returns fresh random bytes in hex. */
@@ -89,13 +88,7 @@ public final class PeerProof {
 
   /** The headers and the route of one request. */
   record Signed(
-      Wallet recipient,
-      Wallet caller,
-      String nonce,
-      String timestamp,
-      String signature,
-      Instant at,
-      String route) {
+      Wallet recipient, Wallet caller, String nonce, String signature, Instant at, String route) {
     /** What belongs to the request that is proven with them. */
     Binding binding() {
       return Binding.of("POST", route, signature);
@@ -103,10 +96,14 @@ public final class PeerProof {
 
     Map<String, String> headers() {
       return Map.of(
-          CallerKind.PEER.signatureHeader(), signature,
-          CallerKind.PEER.nonceHeader(), nonce,
-          CallerKind.PEER.timestampHeader(), timestamp,
-          CallerKind.PEER.walletHeader(), caller.address());
+          CallerKind.PEER.signatureHeader(),
+          signature,
+          CallerKind.PEER.nonceHeader(),
+          nonce,
+          CallerKind.PEER.timestampHeader(),
+          Long.toString(at.getEpochSecond()),
+          CallerKind.PEER.walletHeader(),
+          caller.address());
     }
   }
 }

@@ -64,15 +64,9 @@ public record ChainSnapshot(
     return UnorderedDigest.of(Stream.concat(known, Stream.of(rest)));
   }
 
-  /** The same, seen again at {@code newer} by so many requests. */
-  ChainSnapshot seenAgain(ChainBlock newer, int requests) {
+  /** Returns the same state as seen at {@code at}, with what its hash still {@code awaits}. */
+  ChainSnapshot seenAt(ChainBlock at, Optional<String> awaits, int requests) {
     return new ChainSnapshot(
-        newer, masterSecretHash, hashAwaits, members, ages, unknown, contradicted, requests);
-  }
-
-  /** The same, whose hash waits for this; {@code more} requests told. */
-  ChainSnapshot awaiting(Optional<String> what, int more) {
-    return new ChainSnapshot(
-        block, masterSecretHash, what, members, ages, unknown, contradicted, roundTrips + more);
+        at, masterSecretHash, awaits, members, ages, unknown, contradicted, requests);
   }
 }

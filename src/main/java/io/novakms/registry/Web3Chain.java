@@ -137,10 +137,7 @@ public final class Web3Chain
         reads.read(membership, Optional.ofNullable(before).map(Known::reading), former);
     meter.saw(reading.head());
     LastKnown now = former.after(reading.answers(), start);
-    ChainSnapshot snapshot =
-        reading.unchanged()
-            ? before.snapshot.seenAgain(reading.block(), reading.requests())
-            : assemble(reading, now, start);
+    ChainSnapshot snapshot = reading.unchanged() ? before.snapshot : assemble(reading, now, start);
     ChainSnapshot judged = withConfirmation(snapshot, reading);
     known = new Known(reading, now, judged, start);
     return judged;
@@ -151,8 +148,7 @@ public final class Web3Chain
       return assembler.assemble(reading, former, start);
     } catch (ChainException e) {
       ChainException failure = MissingContract.explain(e, reading.answers(), membership, rpcs);
-      // A node that has never read the members may be asking the wrong contract, or for a wrong
-      // app.
+      // A node that has never read the members may have the wrong contract or app.
       if (known != null || !assembler.isHashKnown(reading.answers())) {
         throw failure;
       }
@@ -167,14 +163,14 @@ public final class Web3Chain
     return binding.mismatch();
   }
 
-  /** {@code snapshot}, with what its hash still waits for. */
+  /** {@code snapshot} at the block of {@code reading}, with what its hash still waits for. */
   private ChainSnapshot withConfirmation(ChainSnapshot snapshot, Reading reading) {
     Optional<SecretHash> hash = snapshot.masterSecretHash();
     if (hash.isEmpty()) {
       confirmation.none();
     }
     if (hash.isEmpty() || confirmation.isConfirmed(hash.get(), reading.block(), reading.head())) {
-      return snapshot.awaiting(Optional.empty(), 0);
+      return snapshot.seenAt(reading.block(), Optional.empty(), reading.requests());
     }
     int more = 0;
     Optional<Round> deep = reading.deep();
@@ -192,7 +188,7 @@ public final class Web3Chain
         awaited = Optional.empty();
       }
     }
-    return snapshot.awaiting(awaited, more);
+    return snapshot.seenAt(reading.block(), awaited, reading.requests() + more);
   }
 
   private boolean minesOnDemand() {

@@ -225,7 +225,7 @@ public final class PeerHttpClient implements PeerHttp {
           }
           moved.accept(read);
         }
-        return RoundTrip.addTo(new Answer(head, body.readByteArray()), response);
+        return new Answer(head, body.readByteArray(), RoundTrip.of(response));
       } catch (IOException | RuntimeException e) {
         // To close an answer alone would mean to read the rest of it first.
         call.cancel();

@@ -1,6 +1,5 @@
 package io.novakms.transport;
 
-import io.novakms.peer.PeerHttp.Answer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,12 +22,10 @@ record RoundTrip(Duration time) {
         .build();
   }
 
-  /** Returns {@code answer} with the time that {@link #measure} found for {@code response}. */
-  static Answer addTo(Answer answer, Response response) {
-    Optional<Duration> time =
-        Optional.ofNullable(response.networkResponse())
-            .map(received -> received.request().tag(RoundTrip.class))
-            .map(RoundTrip::time);
-    return new Answer(answer.head(), answer.body(), time);
+  /** Returns the time that {@link #measure} found for {@code response}. */
+  static Optional<Duration> of(Response response) {
+    return Optional.ofNullable(response.networkResponse())
+        .map(received -> received.request().tag(RoundTrip.class))
+        .map(RoundTrip::time);
   }
 }

@@ -4,7 +4,6 @@ import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.registry.rpc.RpcTransport;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -21,7 +20,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import okio.Buffer;
 import okio.BufferedSource;
 
 /**
@@ -74,7 +72,7 @@ public final class RpcHttp implements RpcTransport {
   }
 
   @Override
-  public InputStream post(String json) throws IOException {
+  public byte[] post(String json) throws IOException {
     RequestBody body = new OneShotBody(json.getBytes(StandardCharsets.UTF_8), _ -> {});
     Call call = client.newCall(template.build().newBuilder().post(body).build());
     Response response = execute(call);
@@ -88,9 +86,7 @@ public final class RpcHttp implements RpcTransport {
         call.cancel();
         throw new RefusedException("an answer of more than " + maxAnswerBytes + " bytes");
       }
-      Buffer whole = new Buffer();
-      answer.readAll(whole);
-      return whole.inputStream();
+      return answer.readByteArray();
     }
   }
 

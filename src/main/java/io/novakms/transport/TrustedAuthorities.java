@@ -36,8 +36,8 @@ public final class TrustedAuthorities {
   private byte[] loaded;
   private Optional<String> loggedFault = Optional.empty();
 
-  /** Reads the authorities, as {@link ClientTls#open} does. */
-  TrustedAuthorities(Optional<Path> file, Predicate<X509Certificate> isBundled) {
+  /** Reads the authorities, and fails, as {@link ClientTls#open} does. */
+  public TrustedAuthorities(Optional<Path> file, Predicate<X509Certificate> isBundled) {
     this.file = file;
     this.isBundled = isBundled;
     this.current = ClientTls.open(file, isBundled);

@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.testing.LocalServer;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -109,11 +107,10 @@ public final class ScriptedProvider implements AutoCloseable {
   public RpcTransport transport() {
     return new RpcTransport() {
       @Override
-      public InputStream post(String json) throws IOException {
+      public byte[] post(String json) throws IOException {
         JsonNode request = JSON.readTree(json);
         batches.add(request);
-        return new ByteArrayInputStream(
-            script.reply(request).received().toString().getBytes(UTF_8));
+        return script.reply(request).received().toString().getBytes(UTF_8);
       }
 
       @Override

@@ -9,9 +9,7 @@ import io.novakms.registry.Reply;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.ScriptedProvider.Script;
 import io.novakms.registry.rpc.RpcTransport;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -72,12 +70,12 @@ final class SimulatedProvider {
     Script meter = limits.script(timeline::now, () -> view.head(), this::answerTo);
     return new RpcTransport() {
       @Override
-      public InputStream post(String json) throws IOException {
+      public byte[] post(String json) throws IOException {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         timeline.after(
             latency(), world, () -> arrived(parsed(json), account.orElse(meter), answer));
         try {
-          return new ByteArrayInputStream(scheduler.await(answer, timeout));
+          return scheduler.await(answer, timeout);
         } catch (TimeoutException e) {
           throw new InterruptedIOException("timeout");
         } catch (InterruptedException e) {

@@ -23,6 +23,7 @@ import io.novakms.transport.CapsuleHttp;
 import io.novakms.transport.Outbound;
 import io.novakms.transport.PeerHttpClient;
 import io.novakms.transport.RpcHttp;
+import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.net.URI;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ public final class TestParts {
 
   /** Returns the outbound settings of a server that has no trust store of its own. */
   public static Outbound outbound(Egress egress, Optional<Path> authorities) {
-    return Outbound.open(egress, authorities, authority -> false);
+    return new Outbound(egress, new TrustedAuthorities(authorities, authority -> false));
   }
 
   /** Returns a transport to a Capsule API. */

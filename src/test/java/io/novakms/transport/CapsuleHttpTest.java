@@ -226,6 +226,20 @@ class CapsuleHttpTest {
     }
   }
 
+  /** The API opens an envelope only once, so a response that is dropped is lost. */
+  @Test
+  void responseIsReadAlthoughTheThreadWasInterruptedAfterSending() throws IOException {
+    try (RawServer server = RawServer.answering(OK + "content-length: 2\r\n\r\n{}")) {
+      Pending sent = client(server).send("/", body(1), 2);
+      Thread.currentThread().interrupt();
+      try {
+        assertThat(sent.get().body()).asString().isEqualTo("{}");
+      } finally {
+        Thread.interrupted();
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {408, 503})
   void requestIsNotSentAgainWhereTheApiAsksForIt(int status) throws IOException {

@@ -214,7 +214,7 @@ class ProxyTest {
   void providerIsReachedThroughTheProxyAndTrustedAsPeersAre() throws Exception {
     proxy.lead("node.example:443", server.url().getPort());
     try (RpcHttp rpc = rpc(NODE)) {
-      assertThat(rpc.post("[]").readAllBytes()).isNotEmpty();
+      assertThat(rpc.post("[]")).isNotEmpty();
     }
   }
 

@@ -8,7 +8,6 @@ import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcTransport.RefusedException;
 import io.novakms.registry.rpc.RpcTransport.UnreachableException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -331,8 +330,8 @@ public final class JsonRpc implements AutoCloseable {
     pause(rateLimit.reserve(calls.size()));
     long start = ticker.nanos();
     Outcome outcome = Outcome.UNREACHABLE;
-    try (InputStream answer = http.post(RpcCodec.write(calls))) {
-      List<RpcResponse> answers = RpcCodec.read(answer, calls.size());
+    try {
+      List<RpcResponse> answers = RpcCodec.read(http.post(RpcCodec.write(calls)), calls.size());
       outcome = Outcome.ANSWERED;
       count(answers);
       return answers;
@@ -340,7 +339,7 @@ public final class JsonRpc implements AutoCloseable {
       outcome = outcome(e);
       return refusals(e, calls.size());
     } finally {
-      listener.asked(host, outcome, Duration.ofNanos(ticker.nanos() - start));
+      listener.asked(host, outcome, ticker.since(start));
     }
   }
 

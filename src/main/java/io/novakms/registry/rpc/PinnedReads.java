@@ -50,12 +50,7 @@ public final class PinnedReads {
       Optional<Round> deep,
       int requests,
       Optional<String> doubt,
-      boolean unchanged) {
-    Reading seenAgain(
-        ChainBlock newest, ChainBlock at, int requestsTaken, Optional<String> newDoubt) {
-      return new Reading(newest, at, answers, Optional.empty(), requestsTaken, newDoubt, true);
-    }
-  }
+      boolean unchanged) {}
 
   private final ChainSource source;
   private final HeadGuard guard;
@@ -91,7 +86,9 @@ public final class PinnedReads {
     if (look.shows(previous)) {
       guard.verified(newest.block());
       ChainBlock at = look.doubt.isPresent() ? previous.get().block() : newest.block();
-      return previous.get().seenAgain(newest.block(), at, newest.requests(), look.doubt);
+      CallResults same = previous.get().answers();
+      return new Reading(
+          newest.block(), at, same, Optional.empty(), newest.requests(), look.doubt, true);
     }
     if (previous.isPresent() && look.doubt.isPresent()) {
       throw new ChainException(look.doubt.get());

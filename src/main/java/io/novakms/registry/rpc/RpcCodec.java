@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.novakms.crypto.JsonMappers;
 import io.novakms.crypto.LenientJson;
 import io.novakms.registry.rpc.RpcResponse.Failure;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -45,13 +43,12 @@ final class RpcCodec {
    * there is none. Of two answers to one call the first counts. A rate limit that names no call is
    * the answer to every call that has no other.
    *
-   * @throws MalformedException where {@code in} holds no answer to a batch
-   * @throws IOException where {@code in} fails
+   * @throws MalformedException where {@code body} holds no answer to a batch
    */
-  static List<RpcResponse> read(InputStream in, int count) throws IOException {
+  static List<RpcResponse> read(byte[] body, int count) throws MalformedException {
     JsonNode batch;
     try {
-      batch = JSON.readTree(in.readAllBytes());
+      batch = JSON.readTree(body);
     } catch (JacksonException | NumberFormatException e) {
       // The last is an exponent that no number type holds. A message would repeat what the other
       // side sent.
@@ -109,11 +106,11 @@ final class RpcCodec {
       return Optional.empty();
     }
     try {
-      List<RpcResponse> answers = read(new ByteArrayInputStream(body.getBytes(UTF_8)), count);
+      List<RpcResponse> answers = read(body.getBytes(UTF_8), count);
       boolean errorsOnly = answers.stream().allMatch(Failure.class::isInstance);
       boolean any = answers.stream().anyMatch(answer -> answer != Failure.MISSING);
       return errorsOnly && any ? Optional.of(answers) : Optional.empty();
-    } catch (IOException e) {
+    } catch (MalformedException e) {
       return Optional.empty();
     }
   }

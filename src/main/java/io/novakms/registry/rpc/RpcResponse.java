@@ -73,11 +73,7 @@ public sealed interface RpcResponse {
 
     /** Whether asking again may help: nothing came, or the node was busy or lags behind. */
     boolean mayPass() {
-      return code == 0
-          || isLimit()
-          || code == INTERNAL && !isRevert()
-          || isLagging()
-          || isBackendDown();
+      return isUnrelatedToSize() || code == INTERNAL && !isRevert() || isBackendDown();
     }
 
     /** Returns whether a gateway got no answer from the node behind it. */

@@ -1,7 +1,6 @@
 package io.novakms.registry.rpc;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
 
@@ -29,7 +28,7 @@ public interface RpcTransport extends AutoCloseable {
    * @throws java.io.InterruptedIOException where there is no complete answer in time
    * @throws IOException where the connection breaks off
    */
-  InputStream post(String json) throws IOException;
+  byte[] post(String json) throws IOException;
 
   /** Closes idle connections; requests on their way end by their time-out. */
   @Override

@@ -46,7 +46,9 @@ public class ServerWorld implements World {
    */
   public ServerWorld(
       Egress egress, Optional<Path> caCertificates, Executor workers, Executor threads) {
-    this.outbound = Outbound.open(egress, caCertificates, BundledAuthorities.ofThisServer());
+    this.outbound =
+        new Outbound(
+            egress, new TrustedAuthorities(caCertificates, BundledAuthorities.ofThisServer()));
     this.scheduler = new ExecutorScheduler(workers, threads);
   }
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.novakms.registry.rpc.RpcCodec.MalformedException;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.util.List;
 
 /** Any bytes as what a provider answers: malformed, or one answer for each call. */
@@ -13,10 +11,10 @@ class RpcCodecFuzzTest {
   private static final int CALLS = 3;
 
   @FuzzTest
-  void isMalformedOrOneAnswerForEachCall(byte[] bytes) throws IOException {
+  void isMalformedOrOneAnswerForEachCall(byte[] bytes) {
     List<RpcResponse> answers;
     try {
-      answers = RpcCodec.read(new ByteArrayInputStream(bytes), CALLS);
+      answers = RpcCodec.read(bytes, CALLS);
     } catch (MalformedException e) {
       assertThat(e.getMessage()).isNotBlank();
       return;
