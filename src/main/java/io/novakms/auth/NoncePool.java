@@ -54,7 +54,8 @@ final class NoncePool<K> {
 
   /** Whether {@link #take} would give {@code nonce} now to an owner that {@code mayUse} allows. */
   synchronized boolean contains(Nonce nonce, Predicate<K> mayUse) {
-    return isUsable(nonce, mayUse);
+    Entry<K> entry = unused.get(nonce);
+    return entry != null && !isExpired(entry, ticker.nanos()) && mayUse.test(entry.owner());
   }
 
   /**
@@ -63,7 +64,7 @@ final class NoncePool<K> {
    * @return true for exactly one of any number of calls with the same nonce
    */
   synchronized boolean take(Nonce nonce, Predicate<K> mayUse) {
-    boolean usable = isUsable(nonce, mayUse);
+    boolean usable = contains(nonce, mayUse);
     if (usable) {
       remove(nonce);
     }
@@ -73,11 +74,6 @@ final class NoncePool<K> {
   /** How many nonces are held, expired ones included that were not removed yet. */
   synchronized int size() {
     return unused.size();
-  }
-
-  private boolean isUsable(Nonce nonce, Predicate<K> mayUse) {
-    Entry<K> entry = unused.get(nonce);
-    return entry != null && !isExpired(entry, ticker.nanos()) && mayUse.test(entry.owner());
   }
 
   private boolean isExpired(Entry<K> entry, long now) {

@@ -14,12 +14,8 @@ public final class NotAdminException extends KmsException {
   /** Creates the refusal. */
   public NotAdminException(Wallet signer, AppId app, String why) {
     super(
-        KmsException.Kind.FORBIDDEN,
-        "the request is signed by "
-            + signer
-            + ", which is not an admin of app "
-            + app
-            + ": "
-            + why);
+        Kind.FORBIDDEN,
+        "the request is signed by %s, which is not an admin of app %s: %s"
+            .formatted(signer, app, why));
   }
 }

@@ -21,11 +21,8 @@ public final class BudgetExceededException extends KmsException {
 
   private static String message(String budget, OptionalLong seconds) {
     return seconds.isPresent()
-        ? "budget '"
-            + budget
-            + "' has no room for this amount: try again in "
-            + seconds.getAsLong()
-            + " seconds"
+        ? "budget '%s' has no room for this amount: try again in %s seconds"
+            .formatted(budget, seconds.getAsLong())
         : "the amount exceeds the maximum of budget '" + budget + "', so waiting will not help";
   }
 

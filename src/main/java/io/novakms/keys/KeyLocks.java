@@ -262,7 +262,6 @@ public final class KeyLocks {
 
   /** A fifth of the room is kept for the owner and operators, whom a thief must not block. */
   private int maxBytes(VerifiedSecret secret, Manager manager) {
-
     int room =
         records.totalBytes(secret, KIND) < SHARED_BYTES ? KeyRecords.MAX_BYTES : GUARANTEED_BYTES;
     return manager.liftsAny() ? room : room / 5 * 4;

@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Optional;
@@ -28,13 +27,10 @@ public record ClaimPageRequest(IncarnationView view, Optional<RecordKey> after) 
    * @throws KmsException BAD_REQUEST where it is malformed
    */
   public static ClaimPageRequest of(JsonNode body, Wallet caller) {
-    try {
-      return new ClaimPageRequest(
-          ClaimRequest.view(body, caller),
-          Optional.of(body.path(AFTER)).filter(JsonNode::isObject).map(RecordKey::of));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "the request for claims is malformed", e);
-    }
+    Optional<JsonNode> after = body.optional(AFTER).filter(JsonNode::isObject);
+    return KmsException.parse(
+        () -> new ClaimPageRequest(ClaimRequest.view(body, caller), after.map(RecordKey::of)),
+        "the request for claims is malformed");
   }
 
   /** The request as it goes into the envelope. */

@@ -78,8 +78,7 @@ public record ClaimPageResponse(
     ObjectNode json = IncarnationViewJson.write(SyncJson.ok(), memory);
     json.put(MORE, more).put(SINCE, sinceMs);
     for (KeyClaim claim : claims) {
-      ObjectNode one = json.withArrayProperty(CLAIMS).addObject();
-      claim.recordKey().writeTo(one);
+      ObjectNode one = claim.recordKey().writeTo(json.withArrayProperty(CLAIMS).addObject());
       one.put(PROMISED, claim.promisedMs());
       claim.record().ifPresent(record -> one.set(RECORD, record));
       claim.accepted().ifPresent(proposal -> proposal.writeTo(one.putObject(ACCEPTED)));

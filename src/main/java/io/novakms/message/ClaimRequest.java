@@ -81,8 +81,7 @@ public record ClaimRequest(
 
   /** Returns the request without its view, as an entry of a {@link ClaimBatch}. */
   public ObjectNode toEntry() {
-    ObjectNode body = SyncJson.request(type());
-    recordKey.writeTo(body);
+    ObjectNode body = recordKey.writeTo(SyncJson.request(type()));
     ballot.ifPresent(one -> body.put(PROMISE, one.toString()));
     proposal.ifPresent(one -> one.writeTo(body));
     write.writeTo(body);

@@ -2,9 +2,10 @@ package io.novakms.message;
 
 import io.novakms.model.Hex;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.nio.LongBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -43,12 +44,8 @@ public record Hashes(List<Long> all) {
     if (bytes.length % Long.BYTES != 0) {
       throw new IllegalArgumentException("a hash must have 16 hex digits");
     }
-    ByteBuffer numbers = ByteBuffer.wrap(bytes);
-    List<Long> hashes = new ArrayList<>(bytes.length / Long.BYTES);
-    while (numbers.hasRemaining()) {
-      hashes.add(numbers.getLong());
-    }
-    return new Hashes(hashes);
+    LongBuffer numbers = ByteBuffer.wrap(bytes).asLongBuffer();
+    return new Hashes(IntStream.range(0, numbers.limit()).mapToObj(numbers::get).toList());
   }
 
   /**

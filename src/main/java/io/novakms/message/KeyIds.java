@@ -27,10 +27,9 @@ public record KeyIds(long sinceMs, Map<Long, Long> firstClaims) {
 
   static KeyIds of(JsonNode claim) {
     Map<Long, Long> ids = new LinkedHashMap<>();
-    claim
-        .path(IDS)
-        .forEach(
-            pair -> ids.put(LenientJson.coerced(pair.path(0)), LenientJson.coerced(pair.path(1))));
+    for (JsonNode pair : claim.path(IDS)) {
+      ids.put(LenientJson.coerced(pair.path(0)), LenientJson.coerced(pair.path(1)));
+    }
     return new KeyIds(LenientJson.coerced(claim.path(SINCE)), ids);
   }
 

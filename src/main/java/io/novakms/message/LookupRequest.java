@@ -1,10 +1,10 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -39,16 +39,10 @@ public record LookupRequest(MemoryState memory, List<RecordKey> keys) {
    * @throws KmsException BAD_REQUEST where it is malformed
    */
   public static LookupRequest of(JsonNode body, Wallet caller) {
-    try {
-      return new LookupRequest(
-          IncarnationViewJson.memory(body, caller),
-          body.path(KEYS).valueStream().limit(MOST_KEYS + 1L).map(RecordKey::of).toList());
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
-          "'keys' has to be an array of 1 to " + MOST_KEYS + " objects with 'app_id' and 'key'",
-          e);
-    }
+    Stream<RecordKey> keys = body.path(KEYS).valueStream().limit(MOST_KEYS + 1L).map(RecordKey::of);
+    return KmsException.parse(
+        () -> new LookupRequest(IncarnationViewJson.memory(body, caller), keys.toList()),
+        "'keys' has to be an array of 1 to " + MOST_KEYS + " objects with 'app_id' and 'key'");
   }
 
   /** The request as it goes into the envelope. */

@@ -50,7 +50,7 @@ public record MembershipReport(
       throw new IllegalArgumentException("a report must have memberships and an incarnation");
     }
     return new MembershipReport(
-        log.get(), memory, Optional.ofNullable(json.get(PREPARED_FOR)).map(MembershipJson::roster));
+        log.get(), memory, json.optional(PREPARED_FOR).map(MembershipJson::roster));
   }
 
   /** Returns this report as the body of a request. */

@@ -42,8 +42,7 @@ public record OfferedRecord(int bucket, long hash, long updatedAtMs) {
     message.set(SyncJson.DATA, data.json());
     for (OfferedRecord record : offered) {
       ObjectNode json = message.withArrayProperty(OFFERED).addObject();
-      json.put(BUCKET, record.bucket);
-      json.put(HASH, Hashes.of(record.hash).toString());
+      json.put(BUCKET, record.bucket).put(HASH, Hashes.of(record.hash).toString());
       json.put(UPDATED_AT_MS, record.updatedAtMs);
     }
   }

@@ -50,36 +50,26 @@ public record OutageReport(boolean readsFail, Duration readAge, Findings finding
    */
   public static OutageReport of(JsonNode response, String challenge) {
     SyncJson.requireOk(response, "the member did not say whether it reads the chain");
-    if (!response.path(READS_FAIL).isBoolean()
-        || !challenge.equals(response.path(CHALLENGE).stringValue(null))) {
-      throw malformed();
-    }
-    return new OutageReport(
-        response.path(READS_FAIL).booleanValue(false),
-        age(response.path(READ_AGE)),
-        findings(response));
+    return SyncJson.read(
+        () -> read(response, challenge), "the member's report on the chain is malformed");
   }
 
-  private static Findings findings(JsonNode response) {
-    String registry = response.path(REGISTRY).stringValue(null);
-    String permissions = response.path(PERMISSIONS).stringValue(null);
-    Optional<Duration> withdrawalAge =
-        Optional.ofNullable(response.get(WITHDRAWAL_AGE)).map(OutageReport::age);
-    if (registry == null || permissions == null) {
-      throw malformed();
+  private static OutageReport read(JsonNode response, String challenge) {
+    JsonNode readsFail = response.path(READS_FAIL);
+    if (!readsFail.isBoolean() || !challenge.equals(SyncJson.text(response, CHALLENGE))) {
+      throw new IllegalArgumentException("the response does not answer the request");
     }
-    return new Findings(registry, permissions, age(response.path(RENEWAL_AGE)), withdrawalAge);
+    Findings findings =
+        new Findings(
+            SyncJson.text(response, REGISTRY),
+            SyncJson.text(response, PERMISSIONS),
+            age(response.path(RENEWAL_AGE)),
+            response.optional(WITHDRAWAL_AGE).map(OutageReport::age));
+    return new OutageReport(readsFail.booleanValue(false), age(response.path(READ_AGE)), findings);
   }
 
   private static Duration age(JsonNode ms) {
-    if (!SyncJson.isWhole(ms, 0, Long.MAX_VALUE)) {
-      throw malformed();
-    }
-    return Duration.ofMillis(Math.min(ms.longValue(0), MAX_AGE_MS));
-  }
-
-  private static NotAcknowledgedException malformed() {
-    return new NotAcknowledgedException("the member's report on the chain is malformed");
+    return Duration.ofMillis(Math.min(SyncJson.whole(ms, 0, Long.MAX_VALUE), MAX_AGE_MS));
   }
 
   /**

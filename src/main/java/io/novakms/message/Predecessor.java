@@ -43,8 +43,7 @@ public record Predecessor(long atMs, long mark, long shownMs, List<RecordStamp> 
 
   /** Adds this to the response to a {@code delta}. */
   public void writeTo(ObjectNode response, RecordKey recordKey) {
-    ObjectNode json = response.withArrayProperty(FIELD).addObject();
-    recordKey.writeTo(json);
+    ObjectNode json = recordKey.writeTo(response.withArrayProperty(FIELD).addObject());
     // A writer that does not read the list must take every record in it as shown.
     long latestMs = shown.stream().mapToLong(RecordStamp::atMs).reduce(shownMs, Math::max);
     json.put(AT, atMs).put(MARK, mark).put(SHOWN, latestMs);

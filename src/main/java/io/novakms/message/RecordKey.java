@@ -53,7 +53,6 @@ public record RecordKey(AppId app, String key) {
    * @throws IllegalArgumentException where it is none
    */
   static RecordKey of(JsonNode json) {
-
     if (!json.path(APP_ID).isString() || !json.path(KEY).isString()) {
       throw new IllegalArgumentException("a key must consist of two strings");
     }
@@ -61,8 +60,8 @@ public record RecordKey(AppId app, String key) {
         AppId.parse(json.path(APP_ID).stringValue(null)), json.path(KEY).stringValue(null));
   }
 
-  void writeTo(ObjectNode json) {
-    json.put(APP_ID, app.toString()).put(KEY, key);
+  ObjectNode writeTo(ObjectNode json) {
+    return json.put(APP_ID, app.toString()).put(KEY, key);
   }
 
   @Override

@@ -105,9 +105,7 @@ public record RepairRequest(
           numbers(body.path(RANGES_FIELD), RANGES, MOST_RANGES),
           numbers(body.path(BUCKETS), StoreDigest.BUCKETS, MOST_BUCKETS),
           body.path(HELD).valueStream().map(Hashes::read).toList(),
-          body.has(SyncJson.DATA)
-              ? Optional.of(new RecordData(body.path(SyncJson.DATA)))
-              : Optional.empty(),
+          body.optional(SyncJson.DATA).map(RecordData::new),
           OfferedRecord.read(body.path(OfferedRecord.OFFERED)));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "a request for repair is malformed", e);

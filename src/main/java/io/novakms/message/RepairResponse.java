@@ -101,9 +101,7 @@ public record RepairResponse(
   private static Comparison comparison(JsonNode answer, Wallet peer) {
     required(answer, EQUAL);
     return new Comparison(
-        answer.has(RANGES)
-            ? Optional.of(Hashes.read(answer.path(RANGES), RepairRequest.RANGES))
-            : Optional.empty(),
+        answer.optional(RANGES).map(sums -> Hashes.read(sums, RepairRequest.RANGES)),
         Optional.of(IncarnationViewJson.memory(answer, peer)),
         answer.path(IncarnationViewJson.CAUGHT_UP).asBoolean(false));
   }
@@ -152,8 +150,7 @@ public record RepairResponse(
         differing -> {
           OfferedRecord.write(json, differing.data(), differing.offered());
           json.put(WANTED, differing.wanted().toString());
-          json.put(REFUSED, differing.refused());
-          json.put(WHOLE, differing.whole());
+          json.put(REFUSED, differing.refused()).put(WHOLE, differing.whole());
         });
     rejected.ifPresent(count -> json.put(REJECTED, count));
     return json;

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -81,12 +80,9 @@ public record RotationRequest(
 
   /** Reads the optional field {@code candidate} of any message. */
   static Optional<SecretHash> candidate(JsonNode message) {
-    try {
-      return Optional.ofNullable(message.get(CANDIDATE))
-          .map(hash -> new SecretHash(hash.asString("")));
-    } catch (IllegalArgumentException e) {
-      throw KmsException.badRequest("'candidate' must be a hash of 32 bytes in hex");
-    }
+    return KmsException.parse(
+        () -> message.optional(CANDIDATE).map(hash -> new SecretHash(hash.asString(""))),
+        "'candidate' must be a hash of 32 bytes in hex");
   }
 
   /** Returns the request as it goes into the envelope. */
@@ -94,8 +90,7 @@ public record RotationRequest(
     ObjectNode json = SyncJson.request(TYPE).put(ACTION, action.name().toLowerCase(Locale.ROOT));
     candidate.ifPresent(hash -> json.put(CANDIDATE, hash.toString()));
     if (action == Action.HOLD) {
-      ArrayNode list = json.putArray(RECIPIENTS);
-      recipients.forEach(wallet -> list.add(wallet.address()));
+      recipients.stream().map(Wallet::address).forEach(json.putArray(RECIPIENTS)::add);
     }
     return json;
   }

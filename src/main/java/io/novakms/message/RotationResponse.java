@@ -65,8 +65,7 @@ public record RotationResponse(
   }
 
   private static Optional<String> constant(JsonNode answer, String field) {
-    return Optional.ofNullable(answer.get(field))
-        .map(word -> word.asString("").toUpperCase(Locale.ROOT));
+    return answer.optional(field).map(word -> word.asString("").toUpperCase(Locale.ROOT));
   }
 
   /** Returns the response as it goes into the envelope. */

@@ -55,11 +55,7 @@ public record UncountedWrites(
       answer.put(UNTIL, untilMs);
     }
     promises.forEach(
-        (recordKey, promisedMs) -> {
-          ObjectNode one = answer.withArrayProperty(CLAIMED).addObject();
-          recordKey.writeTo(one);
-          one.put(PROMISED, promisedMs);
-        });
+        (key, ms) -> key.writeTo(answer.withArrayProperty(CLAIMED).addObject()).put(PROMISED, ms));
   }
 
   /** Until which time no write under {@code recordKey} counts; negative where each does. */

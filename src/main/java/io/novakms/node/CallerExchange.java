@@ -11,6 +11,7 @@ import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerTransport;
+import io.novakms.registry.BackgroundJob;
 import io.novakms.registry.RecentCallers;
 import io.novakms.secret.VerifiedSecret;
 import java.lang.System.Logger.Level;
@@ -41,7 +42,7 @@ public final class CallerExchange {
   private final Duration requestTime;
   private final Scheduler scheduler;
   private final Ticker ticker;
-  private final BackgroundRead named;
+  private final BackgroundJob named;
   private final AtomicBoolean mayAnnounce = new AtomicBoolean(true);
   private final AtomicBoolean mayRead = new AtomicBoolean(true);
 
@@ -71,11 +72,7 @@ public final class CallerExchange {
     this.requestTime = config.peers().requestTimeout();
     this.scheduler = scheduler;
     this.ticker = ticker;
-    this.named =
-        new BackgroundRead(
-            "the members' callers",
-            () -> node.callers().readNamed(node.peers().current().phase()),
-            scheduler);
+    this.named = new BackgroundJob("reading the members' callers", scheduler);
   }
 
   /** Answers a member's list with this node's. */
@@ -113,9 +110,13 @@ public final class CallerExchange {
     boolean hasNamed = node.callers().hasNamed();
     mayRead.set(!hasNamed);
     if (hasNamed) {
-      named.start();
+      readNamed();
     }
     exchangeDue(secret, members);
+  }
+
+  private void readNamed() {
+    named.start(() -> node.callers().readNamed(node.peers().current().phase()));
   }
 
   private void exchangeDue(VerifiedSecret secret, PeerSet members) {
@@ -183,7 +184,7 @@ public final class CallerExchange {
     if (hasGrace) {
       node.callers().learn(list.idleTimes());
       if (node.callers().hasNamed() && mayRead.getAndSet(false)) {
-        named.start();
+        readNamed();
       }
     }
     return list;

@@ -5,6 +5,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
+import io.novakms.registry.BackgroundJob;
 import io.novakms.registry.Member;
 import io.novakms.registry.RecentCallers;
 import io.novakms.registry.Web3Chain;
@@ -14,8 +15,9 @@ import java.time.Duration;
 /** Keeps up to date what a node needs in an outage of the chain. Thread-safe. */
 public final class OutageReadiness implements OutageSteps {
   private final Parts node;
-  private final BackgroundRead chainId;
-  private final BackgroundRead renewal;
+  private final BackgroundJob chainId;
+  private final BackgroundJob renewal;
+  private final Duration horizon;
 
   /** The parts of the node whose knowledge is kept up to date. */
   public record Parts(
@@ -30,13 +32,9 @@ public final class OutageReadiness implements OutageSteps {
   /** Creates the readiness of one node. */
   public OutageReadiness(Parts node, KmsConfig config, Scheduler scheduler) {
     this.node = node;
-    this.chainId = new BackgroundRead("the chain's id", node.chain()::chainId, scheduler);
-    Duration horizon = config.tick().lease().plus(config.tick().interval());
-    this.renewal =
-        new BackgroundRead(
-            "the apps' permissions",
-            () -> node.callers().renewExpiringWithin(horizon, node.peers().current().phase()),
-            scheduler);
+    this.chainId = new BackgroundJob("reading the chain's id", scheduler);
+    this.horizon = config.tick().lease().plus(config.tick().interval());
+    this.renewal = new BackgroundJob("renewing the apps' permissions", scheduler);
   }
 
   /**
@@ -64,9 +62,10 @@ public final class OutageReadiness implements OutageSteps {
   @Override
   public void prepare() {
     if (!node.chain().knowsChainId()) {
-      chainId.start();
+      chainId.start(node.chain()::chainId);
     }
-    renewal.start();
+    renewal.start(
+        () -> node.callers().renewExpiringWithin(horizon, node.peers().current().phase()));
   }
 
   @Override

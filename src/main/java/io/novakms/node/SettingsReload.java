@@ -8,6 +8,7 @@ import io.novakms.config.SettingsUpdate;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
+import io.novakms.registry.BackgroundJob;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,7 +23,7 @@ public final class SettingsReload {
   private final LiveSettings settings;
   private final Consumer<AuditEvent> audit;
   private final Ticker ticker;
-  private final BackgroundRead read;
+  private final BackgroundJob read;
 
   /** Creates the duty; {@code audit} records each applied change. */
   public SettingsReload(
@@ -30,14 +31,14 @@ public final class SettingsReload {
     this.settings = settings;
     this.audit = audit;
     this.ticker = ticker;
-    this.read = new BackgroundRead("the settings", this::reload, scheduler);
+    this.read = new BackgroundJob("reading the settings", scheduler);
   }
 
   /** Starts a reading unless one is under way. Returns at once. */
   public void start() {
     if (settings.canChange()) {
       settings.noteTick(ticker.nanos());
-      read.start();
+      read.start(this::reload);
     }
   }
 

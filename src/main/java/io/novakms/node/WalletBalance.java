@@ -3,6 +3,7 @@ package io.novakms.node;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
+import io.novakms.registry.BackgroundJob;
 import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -22,7 +23,7 @@ public final class WalletBalance {
   private static final Duration MAX_AGE = Duration.ofMinutes(3);
 
   private final Supplier<BigInteger> source;
-  private final BackgroundRead reading;
+  private final BackgroundJob reading;
   private final Ticker ticker;
   private volatile State state;
 
@@ -35,7 +36,7 @@ public final class WalletBalance {
    */
   public WalletBalance(Supplier<BigInteger> source, Scheduler scheduler, Ticker ticker) {
     this.source = source;
-    this.reading = new BackgroundRead("the balance", this::read, scheduler);
+    this.reading = new BackgroundJob("reading the balance", scheduler);
     this.ticker = ticker;
     this.state = new State(Optional.empty(), ticker.nanos() - INTERVAL.toNanos());
   }
@@ -47,7 +48,7 @@ public final class WalletBalance {
     State seen = state;
     long age = ticker.nanos() - seen.readAt();
     if (age >= INTERVAL.toNanos()) {
-      reading.start();
+      reading.start(this::read);
     }
     return seen.wei().filter(wei -> age < MAX_AGE.toNanos());
   }

@@ -33,6 +33,15 @@ public final class UsePoll {
   /** The type of the request to {@code /sync}. */
   public static final String TYPE = "usage";
 
+  private static final String ENDED =
+      " restarted or left without storing its last notes. Ask again in a few minutes, when the"
+          + " members have recorded that gap.";
+  private static final String SILENT =
+      " did not respond or has not caught up, and may have served keys. Bring it back or remove"
+          + " it, and ask again.";
+  private static final String UNABLE =
+      " notes no use. Upgrade it to release 2.0.0 or later, or remove it.";
+
   private final OwnUse own;
   private final SyncContext context;
   private final Supplier<PeerSet> members;
@@ -113,10 +122,10 @@ public final class UsePoll {
         (wallet, response) -> {
           if (response.isEmpty()) {
             ended.remove(wallet);
-            unknown.add(unable.contains(wallet) ? unable(wallet) : silent(wallet));
+            unknown.add("Member " + wallet + (unable.contains(wallet) ? UNABLE : SILENT));
           }
         });
-    ended.forEach(wallet -> unknown.add(ended(wallet)));
+    ended.forEach(wallet -> unknown.add("Node " + wallet + ENDED));
     if (known.stream().anyMatch(MemberUse::lacksRoom)) {
       unknown.add("The cluster stores the use of as many apps as it can, and not of further ones.");
     }
@@ -136,25 +145,5 @@ public final class UsePoll {
         .filter(run -> !responding.contains(run))
         .forEach(run -> ended.add(run.wallet()));
     return ended;
-  }
-
-  private static String ended(Wallet node) {
-    return "Node "
-        + node
-        + " restarted or left without storing its last notes. Ask again in a few minutes, when the"
-        + " members have recorded that gap.";
-  }
-
-  private static String silent(Wallet member) {
-    return "Member "
-        + member
-        + " did not respond or has not caught up, and may have served keys. Bring it back or remove"
-        + " it, and ask again.";
-  }
-
-  private static String unable(Wallet member) {
-    return "Member "
-        + member
-        + " notes no use. Upgrade it to release 2.0.0 or later, or remove it.";
   }
 }

@@ -95,10 +95,8 @@ record BatchRequest(List<Entry> entries) {
         Integer first = firstUse.putIfAbsent(key, i);
         if (first != null && !(isRead(entry) && isRead(entries.get(first)))) {
           throw badRequest(
-              position(first)
-                  + " and "
-                  + position(i)
-                  + " use the same key, and one of them changes it: send them in separate batches");
+              "%s and %s use the same key, and one of them changes it: send them in separate batches"
+                  .formatted(position(first), position(i)));
         }
       }
     }

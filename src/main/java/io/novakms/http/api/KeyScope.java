@@ -47,7 +47,6 @@ record KeyScope(
     request.audit().target(key.inGeneration(generation));
     requireKnown(secret, "generation", generation);
     // A null policy is refused, because ignoring it would select an unrestricted key.
-
     Optional<Policy> policy =
         Optional.ofNullable(body.get("policy"))
             .map(json -> policies.parse(request.app(), json, request.work()));
@@ -76,11 +75,8 @@ record KeyScope(
       throw new KmsException(
           Kind.BAD_REQUEST,
           "unknown_generation",
-          "'"
-              + field
-              + "' must be at most "
-              + secret.generation()
-              + ", the latest generation of this node's master secret");
+          "'%s' must be at most %s, the latest generation of this node's master secret"
+              .formatted(field, secret.generation()));
     }
   }
 

@@ -61,7 +61,6 @@ final class NodesResponse {
 
   /** How a member was last reached; this node itself is never probed. */
   private static Facts connection(Instance instance, Optional<Probe> probe) {
-
     return new Facts()
         .with("in_peer_cache", true)
         .with("cached_status", instance.status() == InstanceStatus.ACTIVE ? "ACTIVE" : "NON_ACTIVE")

@@ -29,9 +29,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** {@code GET /status} (protocol, section 6), and the parts of it that the console shows, too. */
 public final class StatusResponse {
+  /** The protocol's extensions: those between nodes, and then those that clients use. */
+  private static final List<String> EXTENSIONS =
+      Stream.concat(
+              ProtocolNumber.NAMES.stream(),
+              Stream.of(
+                  "paged_list",
+                  "batch",
+                  "wallet_auth",
+                  "key_policies",
+                  "key_proofs",
+                  "nested_policies",
+                  "bounded_policies",
+                  "pinned_clusters",
+                  "attested_callers",
+                  "secret_policies",
+                  "channels"))
+          .toList();
+
   private StatusResponse() {}
 
   static Facts of(NodeSnapshot now, KmsConfig.Chain chain) {
@@ -70,7 +89,7 @@ public final class StatusResponse {
         .with("vouches", now.replication().catchUp().isCaughtUp())
         .with("awaited_members", now.replication().catchUp().waitingFor())
         .with("awaits_claims", now.replication().awaitsClaims())
-        .with("protocol", ProtocolExtensions.NAMES)
+        .with("protocol", EXTENSIONS)
         .with("protocol_number", ProtocolNumber.CURRENT);
   }
 

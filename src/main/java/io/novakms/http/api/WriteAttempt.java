@@ -112,7 +112,6 @@ record WriteAttempt(
 
   /** Encrypts the value. All attempts of a call with {@code once} get the same version. */
   byte[] seal(StoredValues values, DataKey dataKey) {
-
     return conditions
         .once()
         .map(once -> values.seal(dataKey, plain(), call(once)))

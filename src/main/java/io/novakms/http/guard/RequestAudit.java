@@ -187,7 +187,6 @@ public final class RequestAudit {
   public Response of(Supplier<Response> work) {
     try {
       return work.get();
-
     } catch (WebApplicationException e) {
       ended(Outcome.REFUSED, Errors.body(e.getResponse().getStatus()).path("code").asString(""));
       throw e;

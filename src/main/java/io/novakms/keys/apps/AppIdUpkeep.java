@@ -7,6 +7,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.registry.AppOwners;
+import io.novakms.registry.BackgroundJob;
 import io.novakms.registry.Enrollment;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.AppStorage;
@@ -51,7 +52,7 @@ public final class AppIdUpkeep {
     this.records = records;
     this.registry = registry;
     this.store = store;
-    this.job = new BackgroundJob("reading the apps", scheduler);
+    this.job = new BackgroundJob("reading the apps", scheduler::start);
     this.ticker = ticker;
     this.dueAt = ticker.nanos();
   }

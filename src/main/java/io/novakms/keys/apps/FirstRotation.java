@@ -8,6 +8,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
+import io.novakms.registry.BackgroundJob;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.AppStorage;
 import io.novakms.store.DataStore;
@@ -55,7 +56,7 @@ public final class FirstRotation {
     this.stored = records.view(value -> new BigInteger(new String(value, StandardCharsets.UTF_8)));
     this.registry = registry;
     this.store = store;
-    this.job = new BackgroundJob("recording the first rotation", scheduler);
+    this.job = new BackgroundJob("recording the first rotation", scheduler::start);
     this.audit = audit;
   }
 

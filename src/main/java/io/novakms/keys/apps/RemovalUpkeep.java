@@ -5,6 +5,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppDirectory;
+import io.novakms.registry.BackgroundJob;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
 import java.util.Comparator;
@@ -63,7 +64,7 @@ public final class RemovalUpkeep {
     this.setbacks = setbacks;
     this.removals = removals;
     this.registry = registry;
-    this.job = new BackgroundJob("reading the removed instances", scheduler);
+    this.job = new BackgroundJob("reading the removed instances", scheduler::start);
     this.ticker = ticker;
     this.dueAt = ticker.nanos();
   }

@@ -1,30 +1,34 @@
-package io.novakms.keys.apps;
+package io.novakms.registry;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
-import io.novakms.model.Scheduler;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Work that a tick starts on another thread, and that a later tick repeats if it fails. */
-final class BackgroundJob {
+/**
+ * Work that a tick starts on another thread, and that a later tick repeats if it fails.
+ * Thread-safe.
+ */
+public final class BackgroundJob {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 
   private final String name;
-  private final Scheduler scheduler;
+  private final Executor executor;
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  BackgroundJob(String name, Scheduler scheduler) {
+  /** Creates a job that runs on {@code executor}; {@code name} names it in the log. */
+  public BackgroundJob(String name, Executor executor) {
     this.name = name;
-    this.scheduler = scheduler;
+    this.executor = executor;
   }
 
   /** Starts {@code work}, unless the previous one still runs or no thread is free. */
-  void start(Runnable work) {
+  public void start(Runnable work) {
     if (isRunning.compareAndSet(false, true)) {
       try {
-        scheduler.start(() -> run(work));
+        executor.execute(() -> run(work));
       } catch (RejectedExecutionException e) {
         isRunning.set(false);
       }
