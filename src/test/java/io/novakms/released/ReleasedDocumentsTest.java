@@ -40,6 +40,7 @@ import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotPageResponse;
+import io.novakms.message.SnapshotRequest;
 import io.novakms.message.StoredRecord;
 import io.novakms.message.SyncJson;
 import io.novakms.message.TransferJson;
@@ -50,6 +51,7 @@ import io.novakms.policy.Policy;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.signing.Signable;
+import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.tee.Envelope;
 import io.novakms.tool.OwnerKeyFile;
 import java.io.ByteArrayInputStream;
@@ -140,7 +142,7 @@ class ReleasedDocumentsTest {
       case "read" -> ReadResponse.of(json, ReadRequest.of(request, PEER), PEER);
       case "lookup" -> LookupResponse.of(json, LookupRequest.of(request, PEER), PEER);
       case "repair" -> RepairResponse.of(json, RepairRequest.of(request, PEER), PEER);
-      case "snapshot_request" -> RecordData.ofSnapshot(json);
+      case "snapshot_request" -> SnapshotRequest.response(RecordData.ofSnapshot(json));
       case "snapshot_page" -> SnapshotPageResponse.of(json, PEER);
       case "claim_batch" -> ClaimBatch.readResponse(json, PEER, ClaimBatch.MAX_ENTRIES);
       case "claim_page" -> ClaimPageResponse.of(json, PEER);
@@ -193,7 +195,7 @@ class ReleasedDocumentsTest {
       case "capsule" -> call("tee.CapsuleResponse", "parse", "/v1", bytes);
       case "trust-note" ->
           ((Optional<?>) call("debt.TrustNote", "parse", text)).map(note -> on(note, "text"));
-      case "locks" -> on(call("keys.AppLocks", "decode", bytes), "encode");
+      case "locks" -> locks(bytes);
       case "enrollment" ->
           call(
               "keys.apps.EnrollmentCodec",
@@ -210,6 +212,15 @@ class ReleasedDocumentsTest {
       case "proof" -> call("cli.keys.PublishedKey", "parse", StrictJson.value(text));
       default -> throw new AssertionError(reader);
     };
+  }
+
+  /** The release's parser threw IllegalArgumentException, which its only caller converted. */
+  private static Object locks(byte[] bytes) {
+    try {
+      return on(call("keys.AppLocks", "decode", bytes), "encode");
+    } catch (UndecidedException e) {
+      throw new IllegalArgumentException(e);
+    }
   }
 
   private static Object written(ObjectNode json) {
