@@ -1,6 +1,7 @@
 package io.novakms.crypto;
 
 import java.security.GeneralSecurityException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
@@ -100,19 +101,23 @@ public final class Aes256Gcm {
    * nonce}.
    */
   byte[] open(SecretKey key, byte[] nonce, byte[] input, int offset) {
-    int length = input.length - offset;
-    if (length < TAG_BYTES) {
+    if (input.length - offset < TAG_BYTES) {
       throw new DecryptionException("too short to be a ciphertext");
     }
-    return ciphers.with(
-        cipher -> {
-          try {
-            cipher.init(Cipher.DECRYPT_MODE, key, parameters(nonce));
-            return cipher.doFinal(input, offset, length);
-          } catch (GeneralSecurityException e) {
-            throw new DecryptionException("not an authentic ciphertext under this key");
-          }
-        });
+    // The failure is thrown outside the pool, so that a forged ciphertext does not cost a cipher.
+    return ciphers
+        .with(cipher -> decrypt(cipher, key, nonce, input, offset))
+        .orElseThrow(() -> new DecryptionException("not an authentic ciphertext under this key"));
+  }
+
+  private static Optional<byte[]> decrypt(
+      Cipher cipher, SecretKey key, byte[] nonce, byte[] input, int offset) {
+    try {
+      cipher.init(Cipher.DECRYPT_MODE, key, parameters(nonce));
+      return Optional.of(cipher.doFinal(input, offset, input.length - offset));
+    } catch (GeneralSecurityException e) {
+      return Optional.empty();
+    }
   }
 
   private static GCMParameterSpec parameters(byte[] nonce) {

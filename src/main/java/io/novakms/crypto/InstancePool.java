@@ -26,15 +26,16 @@ final class InstancePool<T> {
     this.factory = factory;
   }
 
-  /** Lets {@code use} have an instance to itself. One that fails is as good as before. */
+  /**
+   * Lets {@code use} have an instance to itself. If that throws, the instance is dropped: after a
+   * long unfinished input, the Amazon provider's HMAC would go on under an empty key.
+   */
   <R> R with(Function<T, R> use) {
     int slot = (int) (Thread.currentThread().threadId() & (SLOTS - 1)) * APART;
     T pooled = slots.getAndSet(slot, null);
     T instance = pooled != null ? pooled : factory.get();
-    try {
-      return use.apply(instance);
-    } finally {
-      slots.setRelease(slot, instance);
-    }
+    R result = use.apply(instance);
+    slots.setRelease(slot, instance);
+    return result;
   }
 }

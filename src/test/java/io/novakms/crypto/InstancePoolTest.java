@@ -44,7 +44,7 @@ class InstancePoolTest {
   }
 
   @Test
-  void instanceComesBackWhenItsUseFails() {
+  void instanceIsDroppedWhenItsUseFails() {
     assertThatThrownBy(
             () ->
                 pool.with(
@@ -53,7 +53,7 @@ class InstancePoolTest {
                     }))
         .hasMessage("as it happens");
 
-    assertThat(pool.<Integer>with(instance -> instance)).isEqualTo(1);
+    assertThat(pool.<Integer>with(instance -> instance)).isEqualTo(2);
   }
 
   @Test

@@ -1,10 +1,14 @@
 package io.novakms.crypto;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.Hex;
+import io.novakms.model.KmsException;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -69,6 +73,16 @@ class SyncMacTest {
     };
 
     assertThat(malformed).allSatisfy(m -> assertThat(mac.verify(envelope, m)).isFalse());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100_000})
+  void refusedEnvelopeLeavesNothingInTheNextSignature(int length) {
+    String signature = mac.sign(envelope);
+    ObjectNode fraction = envelope.deepCopy().put("text", "x".repeat(length)).put("z", 0.5);
+
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> mac.sign(fraction));
+    assertThat(mac.sign(envelope)).isEqualTo(signature);
   }
 
   @Test
