@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.UniqueElements;
@@ -51,6 +52,46 @@ class CanonicalJsonTest {
     assertThat(canonical(JsonNodeFactory.instance.stringNode(text)))
         .isEqualTo(
             "\"\\u0000\\u0001\\b\\t\\n\\u000b\\f\\r\\u001f \\\"\\\\/\u007f\u0080é\u07ff\u0800\u2028\uffff\uD83D\uDD11\"");
+  }
+
+  /** The hash is that of Python's {@code json.dumps} with {@code ensure_ascii=False}. */
+  @Test
+  void everyCodePointHasItsFixedBytesInKeysAndValues() {
+    int[] all =
+        IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+            .filter(point -> Character.getType(point) != Character.SURROGATE)
+            .toArray();
+    String text = new String(all, 0, all.length);
+
+    assertThat(
+            Sha256.hexOf(
+                CanonicalJson.encode(JsonNodeFactory.instance.objectNode().put(text, text))))
+        .isEqualTo("6df8e207391809e8e58a7c8a94b3c54d5abe7da977a583e87693c4d987286831");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "x"})
+  void surrogatePairsSurviveTheEndOfEveryBuffer(String shift) {
+    String text = shift + "\uD83D\uDD11".repeat(20_000);
+
+    assertThat(canonical(JsonNodeFactory.instance.stringNode(text))).isEqualTo('"' + text + '"');
+  }
+
+  @Test
+  void wholeNumbersKeepEveryDigitAndHaveNoExponent() {
+    String large = "1" + "0".repeat(99);
+
+    assertThat(canonical(StrictJson.value("[-0,-2147483649,-9223372036854775809," + large + "]")))
+        .isEqualTo("[0,-2147483649,-9223372036854775809," + large + "]");
+  }
+
+  @Test
+  void deepestValueThatAnyParserAcceptsIsWritten() {
+    int depth =
+        JsonMappers.DEFAULT.tokenStreamFactory().streamReadConstraints().getMaxNestingDepth();
+    String json = "[".repeat(depth) + "]".repeat(depth);
+
+    assertThat(canonical(JsonMappers.DEFAULT.readTree(json))).isEqualTo(json);
   }
 
   @Test
