@@ -7,10 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -55,10 +53,7 @@ public final class StoreDigest implements DigestView {
   private volatile Tables tables;
   private volatile boolean isReplaced;
 
-  /** The sums of the key records, by bucket. They are kept apart for {@link #sumForBackups}. */
-  private final ConcurrentNavigableMap<Integer, Long> keyRecordSums = new ConcurrentSkipListMap<>();
-
-  private final AtomicLong neededKeyRecordSum = new AtomicLong();
+  private final LongAdder sumForBackups = new LongAdder();
 
   /** What exists only once the hash is known: sums, and the entries of each bucket from 0 on. */
   private record Tables(
@@ -79,22 +74,15 @@ public final class StoreDigest implements DigestView {
     Arrays.setAll(locks, i -> new Object());
   }
 
-  /** Returns the part of {@link #sum} that key records contribute. */
-  private long sumOfKeyRecords(int from, int to) {
-    return keyRecordSums.subMap(from, to).values().stream().mapToLong(Long::longValue).sum();
+  /** Returns the sum of all records that are not {@link KeyRecordName#isDispensable}. */
+  public long sumForBackups() {
+    long sum = sumForBackups.sum();
+    requireCurrent();
+    return sum;
   }
 
   @Override
   public long sum(int from, int to) {
-    return sumOfKeyRecords(from, to) + sumOfOthers(from, to);
-  }
-
-  /** Returns the sum of all records that are not {@link KeyRecordName#isDispensable}. */
-  public long sumForBackups() {
-    return neededKeyRecordSum.get() + sumOfOthers(0, BUCKETS);
-  }
-
-  private long sumOfOthers(int from, int to) {
     AtomicLongArray sums = tables.sums();
     long sum = 0;
     for (int bucket = from; bucket < to; bucket++) {
@@ -194,13 +182,9 @@ public final class StoreDigest implements DigestView {
   }
 
   private void addToSum(Tables now, Entry entry, long hash) {
-    if (KeyRecordName.isKeyRecord(entry.app, entry.record.key())) {
-      keyRecordSums.merge(entry.bucket, hash, (sum, more) -> sum + more == 0 ? null : sum + more);
-      if (!KeyRecordName.isDispensable(entry.app, entry.record.key())) {
-        neededKeyRecordSum.addAndGet(hash);
-      }
-    } else {
-      now.sums().addAndGet(entry.bucket, hash);
+    now.sums().addAndGet(entry.bucket, hash);
+    if (!KeyRecordName.isDispensable(entry.app, entry.record.key())) {
+      sumForBackups.add(hash);
     }
   }
 

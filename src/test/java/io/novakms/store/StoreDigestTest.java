@@ -69,6 +69,17 @@ class StoreDigestTest {
   }
 
   @Test
+  void sumForBackupsLeavesOutOnlyDispensableRecords() {
+    TestStores.put(store, APP, "k", new byte[20], 0);
+    recordsOf(store).putKeyRecord(KeyRecordName.of(KeyRecordName.LOCKS_KIND, APP), new byte[20]);
+    long needed = total(digest);
+
+    recordsOf(store).putKeyRecord(KeyRecordName.STARTED, new byte[20]);
+
+    assertThat(digest.sumForBackups()).isEqualTo(needed).isNotEqualTo(total(digest));
+  }
+
+  @Test
   void storesWithTheSameRecordsHaveTheSameSumWhateverTheirOrder() {
     List<DataRecord> records = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
