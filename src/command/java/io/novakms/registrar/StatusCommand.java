@@ -1,11 +1,11 @@
 package io.novakms.registrar;
 
+import io.novakms.model.Word;
 import io.novakms.registry.AppStatus;
 import io.novakms.registry.VersionStatus;
-import java.util.Locale;
 
 /** The commands that change the status of a version or an app, with the status that each sets. */
-public enum StatusCommand {
+public enum StatusCommand implements Word {
   REVOKE(VersionStatus.REVOKED, AppStatus.REVOKED),
   DEPRECATE(VersionStatus.DEPRECATED, AppStatus.INACTIVE),
   REINSTATE(VersionStatus.ENROLLED, AppStatus.ACTIVE);
@@ -16,10 +16,6 @@ public enum StatusCommand {
   StatusCommand(VersionStatus ofVersion, AppStatus ofApp) {
     this.ofVersion = ofVersion;
     this.ofApp = ofApp;
-  }
-
-  String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   VersionStatus ofVersion() {

@@ -16,10 +16,9 @@ import static io.novakms.admin.Parameter.SECRET_HASH;
 import static io.novakms.admin.Parameter.SUBJECT;
 
 import io.novakms.model.KmsException;
+import io.novakms.model.Word;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.management.MBeanOperationInfo;
 import javax.management.openmbean.OpenMBeanOperationInfo;
 import javax.management.openmbean.OpenMBeanOperationInfoSupport;
@@ -30,7 +29,7 @@ import tools.jackson.databind.JsonNode;
  * The operations of an operator. The JMX operation, the route under {@code POST /admin} and the
  * audit event of each are derived from its constant. {@link Operations} has their work.
  */
-public enum AdminOperation {
+public enum AdminOperation implements Word {
   /** Reads every attribute. */
   STATUS,
 
@@ -215,12 +214,7 @@ public enum AdminOperation {
 
   /** Returns the operation whose {@link #word} is {@code word}. */
   public static Optional<AdminOperation> of(String word) {
-    return Stream.of(values()).filter(operation -> operation.word().equals(word)).findFirst();
-  }
-
-  /** Returns the last segment of the route. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
+    return Word.find(values(), word);
   }
 
   /** Returns whether the operation changes nothing that outlasts it. */

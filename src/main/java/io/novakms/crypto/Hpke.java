@@ -10,21 +10,16 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
  * Single messages of HPKE (RFC 9180) in base mode, with MLKEM1024-P384 (draft-ietf-hpke-pq),
  * HKDF-SHA384 and AES-256-GCM. A message stays secret unless both ML-KEM and P-384 are broken. It
  * proves nothing about its sender. Safe for use by many threads.
+ *
+ * @param providers supplies all randomness
  */
-public final class Hpke {
+public record Hpke(CryptoProviders providers) {
   private static final int SEED_BYTES = 32;
 
   /** An encapsulation uses 32 random bytes for ML-KEM, and 48 for P-384. */
   private static final int ENCAPSULATION_RANDOM_BYTES = 80;
 
   private static final byte[] NO_ASSOCIATED_DATA = {};
-
-  private final CryptoProviders providers;
-
-  /** Takes all randomness from {@code providers}. */
-  public Hpke(CryptoProviders providers) {
-    this.providers = providers;
-  }
 
   /** Returns a fresh key pair. */
   public HybridKeyPair generate() {

@@ -26,8 +26,10 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
  * Key pairs and key agreement on P-384 (SEC 1, section 3.3.1; NIST SP 800-56A). Public keys are
  * checked when a {@link TeePublicKey} is built, so no point off the curve comes here. Safe for use
  * by many threads.
+ *
+ * @param providers the library that does the arithmetic
  */
-public final class P384 {
+public record P384(CryptoProviders providers) {
   /** Length of an agreed secret: the x coordinate. */
   public static final int SHARED_BYTES = 48;
 
@@ -35,13 +37,6 @@ public final class P384 {
 
   private static final AlgorithmIdentifier ALGORITHM =
       new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, SECObjectIdentifiers.secp384r1);
-
-  private final CryptoProviders providers;
-
-  /** P-384 by the library in {@code providers}. */
-  public P384(CryptoProviders providers) {
-    this.providers = providers;
-  }
 
   /** A fresh key pair. */
   public P384KeyPair generate() {

@@ -80,18 +80,13 @@ final class Pkcs12Encryption {
 
   /** Encrypts a key in PKCS#8, and wipes it. */
   EncryptedPrivateKeyInfo encrypt(byte[] pkcs8) {
-    PBKDF2Params derivation =
-        new PBKDF2Params(
-            CryptoProviders.available().randomBytes(SALT_BYTES),
-            ITERATIONS,
-            KEY_BITS / Byte.SIZE,
-            HMAC_SHA256);
+    byte[] salt = CryptoProviders.available().randomBytes(SALT_BYTES);
+    byte[] iv = CryptoProviders.available().randomBytes(IV_BYTES);
+    PBKDF2Params derivation = new PBKDF2Params(salt, ITERATIONS, KEY_BITS / Byte.SIZE, HMAC_SHA256);
     PBES2Parameters scheme =
         new PBES2Parameters(
             new KeyDerivationFunc(PKCSObjectIdentifiers.id_PBKDF2, derivation),
-            new EncryptionScheme(
-                NISTObjectIdentifiers.id_aes256_CBC,
-                new DEROctetString(CryptoProviders.available().randomBytes(IV_BYTES))));
+            new EncryptionScheme(NISTObjectIdentifiers.id_aes256_CBC, new DEROctetString(iv)));
     try {
       return new EncryptedPrivateKeyInfo(
           new AlgorithmIdentifier(PKCSObjectIdentifiers.id_PBES2, scheme),

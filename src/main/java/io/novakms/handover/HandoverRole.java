@@ -1,11 +1,11 @@
 package io.novakms.handover;
 
 import io.novakms.crypto.Sha256;
+import io.novakms.model.Word;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
 /** Who proves what it runs in a handover of the master secret (protocol, section 7). */
-public enum HandoverRole {
+public enum HandoverRole implements Word {
   /** The node that asks for the secret. */
   REQUEST("NovaKMS:MasterSecret:1:"),
   /** The node that gives it. */
@@ -15,11 +15,6 @@ public enum HandoverRole {
 
   HandoverRole(String purpose) {
     this.purpose = purpose;
-  }
-
-  /** The word for metrics and the audit log. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   /**

@@ -139,7 +139,7 @@ public final class HybridHandovers {
   }
 
   private String identity() {
-    return "NovaKMS:Cluster:%s:%s:%s:%s"
-        .formatted(chainId.get(), chain.appRegistry(), chain.kmsRegistry(), chain.kmsAppId());
+    String registries = chain.appRegistry().address() + ":" + chain.kmsRegistry().address();
+    return "NovaKMS:Cluster:" + chainId.get() + ":" + registries + ":" + chain.kmsAppId();
   }
 }

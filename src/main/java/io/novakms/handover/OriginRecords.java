@@ -113,7 +113,6 @@ public final class OriginRecords {
 
   /** Keeps the valid ones of {@code records} that are about a generation of {@code secret}. */
   public void learn(MasterSecret secret, List<OriginRecord> records) {
-
     records.stream().filter(origin -> secret.continues(origin.hash())).forEach(this::learn);
   }
 

@@ -1,9 +1,9 @@
 package io.novakms.handover;
 
-import java.util.Locale;
+import io.novakms.model.Word;
 
 /** What came of a look at what a peer offers as proof of its image. */
-public enum Verdict {
+public enum Verdict implements Word {
   /** It runs an image that is allowed here. */
   ALLOWED,
   /** It offers no proof, or none of its key. */
@@ -17,11 +17,6 @@ public enum Verdict {
    * did not say.
    */
   UNKNOWN;
-
-  /** The word for metrics, {@code /status} and the audit log. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   /** The word in sentences. */
   String text() {

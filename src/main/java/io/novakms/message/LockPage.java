@@ -1,7 +1,7 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import java.util.Locale;
+import io.novakms.model.Word;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -23,17 +23,13 @@ public record LockPage(Copy copy, RecordData data, Optional<String> next) {
   private static final String COPY = "copy";
 
   /** The state of the responder's copy of the locks. */
-  public enum Copy {
+  public enum Copy implements Word {
     /** It has not read its journal yet, and is about to. */
     LOADING,
     /** It may lack a lock that it has confirmed, or that was confirmed in its absence. */
     BEHIND,
     /** It knows of no lock that it could lack. */
-    WHOLE;
-
-    private String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    WHOLE
   }
 
   /** Returns the request for the first page, or for the one {@code after} a key. */

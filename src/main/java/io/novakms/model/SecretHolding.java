@@ -1,10 +1,7 @@
 package io.novakms.model;
 
-import java.util.Locale;
-import java.util.stream.Stream;
-
 /** What a node has of a master secret, as it tells its peers in {@code /status}. */
-public enum SecretHolding {
+public enum SecretHolding implements Word {
   /** It has the secret whose hash it last read from the chain. */
   VERIFIED,
   /** It has a secret that the chain does not confirm. */
@@ -20,11 +17,6 @@ public enum SecretHolding {
 
   /** Returns the constant for {@code word}, or {@link #UNKNOWN}. */
   public static SecretHolding of(String word) {
-    return Stream.of(values()).filter(one -> one.word().equals(word)).findFirst().orElse(UNKNOWN);
-  }
-
-  /** Returns the word in {@code /status}. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
+    return Word.find(values(), word).orElse(UNKNOWN);
   }
 }

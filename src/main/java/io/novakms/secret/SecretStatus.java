@@ -1,9 +1,9 @@
 package io.novakms.secret;
 
 import io.novakms.model.Wallet;
+import io.novakms.model.Word;
 import io.novakms.peer.Peer;
 import java.net.URI;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -26,7 +26,7 @@ public record SecretStatus(
   }
 
   /** Where a master secret came from. */
-  public enum Origin {
+  public enum Origin implements Word {
     /** There is none. */
     UNINITIALIZED,
     /** This node's TEE made it. */
@@ -36,12 +36,7 @@ public record SecretStatus(
     /** A peer gave it. */
     SYNCED,
     /** Custodians' shares made it, or this node had kept it over a restart. */
-    RECOVERED;
-
-    /** The word that the protocol uses. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    RECOVERED
   }
 
   /** Whether there is a secret, verified or not. */

@@ -6,7 +6,7 @@ import io.novakms.crypto.Sha256;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.model.KmsException;
-import java.util.Locale;
+import io.novakms.model.Word;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -19,17 +19,12 @@ public sealed interface Signable
   int DIGEST_BYTES = 32;
 
   /** What can be signed. */
-  enum Kind {
+  enum Kind implements Word {
     MESSAGE,
     DIGEST,
     TYPED_DATA,
     TRANSACTION,
     AUTHORIZATION;
-
-    /** Its name on the wire, in metrics and in the audit log. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     /** Whether {@code algorithm} signs such a thing. */
     public boolean isFor(SigningAlgorithm algorithm) {

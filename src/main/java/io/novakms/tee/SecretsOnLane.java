@@ -13,15 +13,7 @@ import java.util.Optional;
  * Uses the files beside the keystore on a thread of the disk. Each method waits as {@link
  * FileLane#call} does, and throws {@link io.novakms.disk.DiskStalledException} if the disk hangs.
  */
-public final class SecretsOnLane implements SealedSecrets {
-  private final SealedSecrets files;
-  private final FileLane lane;
-
-  /** Wraps {@code files}. */
-  public SecretsOnLane(SealedSecrets files, FileLane lane) {
-    this.files = files;
-    this.lane = lane;
-  }
+public record SecretsOnLane(SealedSecrets files, FileLane lane) implements SealedSecrets {
 
   @Override
   public Optional<MasterSecret> find(SecretHash hash) {

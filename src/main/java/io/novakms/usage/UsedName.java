@@ -3,7 +3,7 @@ package io.novakms.usage;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.PolicyHash;
-import java.util.Locale;
+import io.novakms.model.Word;
 import java.util.Optional;
 
 /**
@@ -20,7 +20,7 @@ public record UsedName(
     Optional<PolicyHash> policy,
     int generation) {
   /** What a name stands for. Records store the ordinal, so new kinds go last. */
-  public enum Kind {
+  public enum Kind implements Word {
     SIGNING,
     DERIVED,
     /** The keys of all single messages of one generation. */
@@ -41,11 +41,6 @@ public record UsedName(
     /** Returns whether a name of this kind is that of a grant. */
     public boolean isGrant() {
       return this == GRANT || this == ISSUED_GRANT;
-    }
-
-    /** Returns the name in responses. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
     }
   }
 

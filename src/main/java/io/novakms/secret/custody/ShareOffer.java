@@ -8,6 +8,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
+import io.novakms.model.Word;
 import io.novakms.tee.Envelope;
 import java.time.Instant;
 import java.util.Objects;
@@ -59,7 +60,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
       throw malformed(TYPE_FIELD, TYPE);
     }
     Purpose purpose =
-        Purpose.of(json.path(PURPOSE).asString(""))
+        Word.find(Purpose.values(), json.path(PURPOSE).asString(""))
             .orElseThrow(() -> malformed(PURPOSE, "recover or rehearse"));
     if (!json.path(AT).isIntegralNumber() || !json.path(AT).canConvertToLong()) {
       throw malformed(AT, "the time in Unix milliseconds");

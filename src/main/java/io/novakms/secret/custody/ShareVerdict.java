@@ -2,7 +2,7 @@ package io.novakms.secret.custody;
 
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import java.util.Locale;
+import io.novakms.model.Word;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record ShareVerdict(Result result, String custodian, int given, int needed) {
   /** The outcome of a share. */
-  public enum Result {
+  public enum Result implements Word {
     /** It matches the file's commitment; more shares are needed. */
     COUNTED,
     /** It was the last one that was needed: the node has the master secret again. */
@@ -29,12 +29,7 @@ public record ShareVerdict(Result result, String custodian, int given, int neede
      * It was the last one that was needed, and the shares make something else than the secret with
      * the chain's hash. The fault is not one custodian's: the file itself was made wrong.
      */
-    OF_ANOTHER_SECRET;
-
-    /** The word in messages. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    OF_ANOTHER_SECRET
   }
 
   /** The JSON form. */
@@ -53,13 +48,12 @@ public record ShareVerdict(Result result, String custodian, int given, int neede
    * @throws KmsException UNAVAILABLE where it is none
    */
   public static ShareVerdict parse(JsonNode json) {
-    for (Result result : Result.values()) {
-      if (result.word().equals(json.path("result").stringValue(null))) {
-        String custodian = json.path("custodian").asString("");
-        return new ShareVerdict(
-            result, custodian, json.path("given").asInt(0), json.path("needed").asInt(0));
-      }
-    }
-    throw new KmsException(Kind.UNAVAILABLE, "the node's answer can't be understood");
+    Result result =
+        Word.find(Result.values(), json.path("result").stringValue(null))
+            .orElseThrow(
+                () -> new KmsException(Kind.UNAVAILABLE, "the node's answer can't be understood"));
+    String custodian = json.path("custodian").asString("");
+    return new ShareVerdict(
+        result, custodian, json.path("given").asInt(0), json.path("needed").asInt(0));
   }
 }

@@ -1,11 +1,10 @@
 package io.novakms.sync.process;
 
-import java.util.Locale;
+import io.novakms.model.Word;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** What a member makes of the process that sent it a request. */
-enum Verdict {
+enum Verdict implements Word {
   /** That process answers at its wallet's URL. */
   REACHED,
   /** No process answers there, and the sender counts. */
@@ -20,11 +19,7 @@ enum Verdict {
     return this == REACHED || this == UNREACHED;
   }
 
-  String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
   static Optional<Verdict> of(String word) {
-    return Stream.of(values()).filter(verdict -> verdict.word().equals(word)).findFirst();
+    return Word.find(values(), word);
   }
 }
