@@ -29,11 +29,11 @@ record Startup(Duration elapsed, Duration cpu, Map<Startup.Stage, Duration> stag
     /** The server reads the WAR's classes, builds its beans and starts its servlets. */
     DEPLOYMENT("the WAR deployed", "was successfully deployed"),
     /** The node reads its settings, and loads its keys and the native libraries. */
-    SETTINGS("settings and keys", "[io.novakms.tee]", "[io.novakms.config]"),
+    SETTINGS("settings and keys", "loaded the master secret"),
     /** The first tick: the chain is read, and the secret compared. */
     TICK("the first tick", "gate open"),
-    /** The first request. */
-    REQUEST("the first 200 seen");
+    /** The server starts the remaining servlets and its listener, and answers the first request. */
+    REQUEST("the listener, and the first 200");
 
     private final String title;
     private final List<String> ends;
