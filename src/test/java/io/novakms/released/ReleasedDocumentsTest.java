@@ -54,7 +54,6 @@ import io.novakms.signing.Signable;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.tee.Envelope;
 import io.novakms.tool.OwnerKeyFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -234,8 +233,7 @@ class ReleasedDocumentsTest {
   }
 
   private static Object batch(byte[] bytes) {
-    List<?> responses =
-        (List<?>) call("registry.rpc.RpcCodec", "read", new ByteArrayInputStream(bytes), 3);
+    List<?> responses = (List<?>) call("registry.rpc.RpcCodec", "read", bytes, 3);
     return responses.stream()
         .map(RpcResponse.class::cast)
         .map(one -> List.of(one, call("registry.rpc.ContractResponse", "counts", one)))
