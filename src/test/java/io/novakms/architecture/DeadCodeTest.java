@@ -32,6 +32,8 @@ class DeadCodeTest {
           "store.WalletPool.size()",
           // That both providers of cryptography compute the same.
           "crypto.CryptoProviders.portable()",
+          // Imitated nodes have no round trip to measure.
+          "peer.PeerHttp$Answer.<init>(Head, byte[])",
           // The devnet and the tests share these stand-ins with the command.
           "cli.setup.DevelopmentCa.inMemory()",
           "cli.setup.DevelopmentCa.issueEntry(List, Instant)",

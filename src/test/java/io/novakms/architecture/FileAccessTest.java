@@ -40,7 +40,7 @@ class FileAccessTest {
       Pattern.compile(
           ".*\\.(Executor\\.execute|Scheduler\\.(execute|after|start)|CompletableFuture\\.\\w+Async"
               + "|FileLane\\.(update|call|callWithoutLimit)|BoundedLogOutput\\.enqueue"
-              + "|JournalWriter\\.start|Backups\\.oneAtATime)\\(.*");
+              + "|(JournalWriter|BackgroundJob)\\.start|Backups\\.oneAtATime)\\(.*");
 
   private static final Pattern TICK_OR_PROBE =
       Pattern.compile(
