@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script's ahead-of-time cache, with a real Java and with one that prints its options. */
-@Tag("ci")
+@Tag("long")
 @EnabledOnOs(OS.LINUX)
 class CommandCacheIT {
   /** The pipe ends when the work in the background has, which inherits a high descriptor. */

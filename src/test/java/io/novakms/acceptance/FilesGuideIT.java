@@ -72,6 +72,7 @@ class FilesGuideIT {
     assertThat(directory.resolve("model.age").toFile()).size().isGreaterThan(3_000_000);
   }
 
+  @Tag("long")
   @Test
   void failedSourceLeavesTheLastDump() {
     assertThat(dump(asApp(0), "head -c 1000 model; return 7").status()).isEqualTo(7);
@@ -94,6 +95,7 @@ class FilesGuideIT {
     asApp(0).run("age -d -j nova-kms dump.age | cmp - model").ok();
   }
 
+  @Tag("long")
   @Test
   void defaultFormsArePostQuantumAndMixWithADefaultKeyOfAge() {
     String script =
@@ -119,6 +121,7 @@ class FilesGuideIT {
     assertThat(result.err()).contains("matched any of the recipients");
   }
 
+  @Tag("long")
   @Test
   void erasedKeyIsNamed() {
     TestShell app =
@@ -135,6 +138,7 @@ class FilesGuideIT {
         .contains("The erasable key 'models/müller' was erased");
   }
 
+  @Tag("long")
   @Test
   void causeOfAnOutageReachesTheUserAndLeavesTheLastDump() {
     Launcher down = duringAnOutage();
@@ -145,6 +149,7 @@ class FilesGuideIT {
   }
 
   /** Unlike age, rage tries the identities in the order given. */
+  @Tag("long")
   @Test
   void outageDoesNotHideALaterOfflineIdentity() {
     asApp(0)
@@ -166,6 +171,7 @@ class FilesGuideIT {
     assertThat(result.err()).contains("can't be reached");
   }
 
+  @Tag("long")
   @Test
   void javaOptionsDoNotDisturbThePlugin() throws IOException {
     // The debugger's port belongs to the app that starts age.
@@ -184,6 +190,7 @@ class FilesGuideIT {
   }
 
   /** One of these messages fills its last line of Base64, which the protocol treats specially. */
+  @Tag("long")
   @Test
   void missingJavaIsNamedWhateverTheLengthOfTheMessage() {
     String script =
@@ -194,6 +201,7 @@ class FilesGuideIT {
         .hasSize(48);
   }
 
+  @Tag("long")
   @Test
   void sopsFileOpensWithTheClusterAndWithTheOfflineKey() {
     assertThat(asApp(0).run("echo 'password: hunter2' > config.yaml\n" + block("SOPS")).ok())
@@ -204,6 +212,7 @@ class FilesGuideIT {
     assertThat(down.run(block("SOPS without the cluster")).ok()).isEqualTo("password: hunter2");
   }
 
+  @Tag("long")
   @Test
   void filesThatAreEncryptedAgainOpenWithoutTheOldGeneration() {
     DevSetup setup = new DevSetup().withSeed("files");
@@ -230,6 +239,7 @@ class FilesGuideIT {
     }
   }
 
+  @Tag("long")
   @Test
   void singleValueRoundTrips() {
     assertThat(asApp(0).run(block("Single values")).ok()).isEqualTo("hello");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged {@code nova-kms audit} keeps neither lines, events nor gaps without a bound. */
-@Tag("ci")
+@Tag("long")
 class LargeAuditLogIT {
   @Test
   void readsAShuffledLogInASmallHeap(@TempDir Path directory) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the guide's recipe for ML-DSA with the packaged command and OpenSSL 3.5 or newer. */
-@Tag("ci")
+@Tag("long")
 class MlDsaGuideIT {
   private static final String PATH =
       System.getProperty("kms.openssl.directory", "").isEmpty()

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
  * standard parameters. {@code -XX:MaxRAM} gives Java the figure that it reads from a container's
  * limit. {@code KubernetesDocIT} has the kernel enforce that limit.
  */
-@Tag("ci")
+@Tag("long")
 @ExtendWith(AnvilExtension.class)
 class BackupJobsIT {
   private static final Path BIN = BuiltWar.path().toAbsolutePath().resolveSibling("bin");

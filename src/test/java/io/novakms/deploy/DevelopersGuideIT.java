@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands of the app developers' guide against the development node. */
-@Tag("ci")
+@Tag("long")
 class DevelopersGuideIT {
   private static final String ALTERED_FILE =
       """

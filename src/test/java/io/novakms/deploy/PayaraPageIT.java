@@ -37,7 +37,7 @@ class PayaraPageIT {
     server = new ServerPage(name, STOCK, "/opt/payara6");
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void pageLeadsFromNothingToUp() throws Exception {
     server.edit(

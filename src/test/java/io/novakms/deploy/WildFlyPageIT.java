@@ -27,7 +27,7 @@ class WildFlyPageIT {
     server = new ServerPage(name, STOCK, "/opt/wildfly");
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void pageLeadsFromNothingToUp() throws Exception {
     server.edit("bin/standalone.conf", "-Xms64m -Xmx512m", "-Xms2g -Xmx2g");

@@ -65,6 +65,7 @@ class OwnChainTest {
     Optional.ofNullable(anvil).ifPresent(Anvil::close);
   }
 
+  @Tag("long")
   @Test
   void clusterOnGethKeepsKeysAndValuesThroughARestartAndARestore() throws Exception {
     restartAndRestore(false);

@@ -59,6 +59,7 @@ class PromtoolTest {
     assertSucceeds("check", "rules", MonitoringFiles.ALERTS.toString());
   }
 
+  @Tag("long")
   @Test
   void alertsFireWhenTheyShouldAndElseNot() throws Exception {
     assertSucceeds("test", "rules", MonitoringFiles.ALERT_TESTS.toString());

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 class DamageRunTest {
   @Test
   void damagedJournalStaysSalvageableUntilItIsReplacedAndIsNeverReadAfterwards() {
-    holds(1, 6);
+    holds(1, 2);
   }
 
   @Tag("long")
   @Test
   void ruleHoldsUnderMoreSeeds() {
-    holds(7, 40);
+    holds(3, 40);
   }
 
   private static void holds(long first, long last) {

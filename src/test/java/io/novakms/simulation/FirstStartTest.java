@@ -60,7 +60,9 @@ class FirstStartTest {
   private Instant allStarted;
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("sim.seeds", 24));
+    // The number of tries is 250 in CI, and four times that with -Plong.
+    long seeds = Math.clamp(Long.getLong("jqwik.tries.default", 250) / 40, 1, 24);
+    return LongStream.range(0, Long.getLong("sim.seeds", seeds));
   }
 
   @ParameterizedTest

@@ -37,6 +37,7 @@ class FleetTest {
     assertServedAt(fleet.cluster().machines().get(0), instances);
   }
 
+  @Tag("long")
   @Test
   void nineMembersNeedAboutThreeCallsForEachNewInstance() {
     fleet = new Fleet(9, 3 * CALLS_A_SECOND, GRACE);
@@ -55,6 +56,7 @@ class FleetTest {
     }
   }
 
+  @Tag("long")
   @Test
   void callsADayGrowWithoutAStep() {
     fleet = new Fleet(3, CALLS_A_SECOND, GRACE);

@@ -35,6 +35,7 @@ class GrantsTest {
   private final Machine b = nodes.get(1);
   private final Machine c = nodes.get(2);
 
+  @Tag("long")
   @Test
   void oneIssuerAdmitsFiveThousandHoldersInAMinuteWithoutAFurtherCallToAProvider() {
     List<AppClient> jobs = Stream.generate(cluster.nodes()::app).limit(10).toList();

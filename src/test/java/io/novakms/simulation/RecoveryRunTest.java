@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 class RecoveryRunTest {
   @Test
   void remediesInAnyOrderLoseNothingWithoutConsent() {
-    holds(1, 6);
+    holds(1, 2);
   }
 
   @Tag("long")
   @Test
   void remediesLoseNothingUnderMoreSeeds() {
-    holds(7, 40);
+    holds(3, 40);
   }
 
   @Test
