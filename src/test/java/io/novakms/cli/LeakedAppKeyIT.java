@@ -39,7 +39,7 @@ import tools.jackson.databind.node.StringNode;
  * Follows the runbook for a leaked app key with {@code nova-kms server} on a real EVM. The app, the
  * thief and the page's Python examples run in {@code guide/leaked_app_key.py}.
  */
-@Tag("ci")
+@Tag("long")
 @EnabledIfSystemProperty(named = "kms.python", matches = ".+")
 @ExtendWith(AnvilExtension.class)
 class LeakedAppKeyIT {
