@@ -108,9 +108,9 @@ public final class SyncJson {
   }
 
   /**
-   * Returns a whole number from {@code min} to {@code max}. A fraction or a string is none.
+   * Returns a whole number from {@code min} to {@code max}.
    *
-   * @throws IllegalArgumentException if {@code json} is anything else
+   * @throws IllegalArgumentException if {@code json} is out of range, a fraction or not a number
    */
   static long whole(JsonNode json, long min, long max) {
     if (!isWhole(json, min, max)) {

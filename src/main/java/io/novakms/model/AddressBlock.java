@@ -74,7 +74,7 @@ public record AddressBlock(InetAddress network, int prefix) {
           return address;
         }
       } catch (IllegalArgumentException e) {
-        // It must not be the cause, because it quotes what a stranger sent.
+        // The exception is dropped, because its message quotes untrusted input.
       }
     }
     throw new IllegalArgumentException("not an IP address");
