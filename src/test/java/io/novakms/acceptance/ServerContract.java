@@ -75,6 +75,7 @@ abstract class ServerContract
   private ControlTool control;
   private TestApp bystander;
   private JsonNode valueOfBystander;
+  private JsonNode epochOfValue;
   private JsonNode storeBefore;
 
   /**
@@ -101,9 +102,6 @@ abstract class ServerContract
     opened = node.json("/status");
     app = node.newApp("caller");
     bystander = node.newApp("bystander");
-    // The key that the bad input names.
-    bystander.call("PUT", TestApp.DATA, TestApp.value("k", "value"));
-    valueOfBystander = readValueOfBystander();
     control =
         ControlTool.compile(
             Directories.make(node.directory().resolve("control")),
@@ -114,7 +112,19 @@ abstract class ServerContract
   void serves() {
     node.awaitServing();
     app.forgetNonce();
+    writeValueOfBystanderOncePerStart();
     storeBefore = appsAndValues(node.json("/status"));
+  }
+
+  /** The bad input names this key. Some tests restart the node, which has no journal. */
+  private void writeValueOfBystanderOncePerStart() {
+    JsonNode epoch = node.json("/status").at("/node/boot_epoch");
+    if (!epoch.equals(epochOfValue)) {
+      bystander.forgetNonce();
+      bystander.call("PUT", TestApp.DATA, TestApp.value("k", "value"));
+      valueOfBystander = readValueOfBystander();
+      epochOfValue = epoch;
+    }
   }
 
   @AfterAll
