@@ -60,9 +60,11 @@ class FirstStartTest {
   private Instant allStarted;
 
   static LongStream seeds() {
-    // The number of tries is 250 in CI, and four times that with -Plong.
-    long seeds = Math.clamp(Long.getLong("jqwik.tries.default", 250) / 40, 1, 24);
-    return LongStream.range(0, Long.getLong("sim.seeds", seeds));
+    return LongStream.range(0, 6);
+  }
+
+  static LongStream moreSeeds() {
+    return LongStream.range(6, Long.getLong("sim.seeds", 24));
   }
 
   @ParameterizedTest
@@ -98,6 +100,20 @@ class FirstStartTest {
     }
 
     watchUntilServing();
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("moreSeeds")
+  void moreNodesThatWereRegisteredBeforeTheirStartAskForNothing(long seed) {
+    nodesThatWereRegisteredBeforeTheirStartAskForNothing(seed);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("moreSeeds")
+  void moreNodesThatAreRegisteredWhileTheyRunAskForNothingElse(long seed) {
+    nodesThatAreRegisteredWhileTheyRunAskForNothingElse(seed);
   }
 
   @Test
