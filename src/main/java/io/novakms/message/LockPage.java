@@ -3,7 +3,6 @@ package io.novakms.message;
 import io.novakms.model.KmsException;
 import io.novakms.model.Word;
 import java.util.Optional;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -57,10 +56,8 @@ public record LockPage(Copy copy, RecordData data, Optional<String> next) {
     RecordData data = RecordData.ofSnapshot(response);
     JsonNode next = response.path(AFTER);
     Copy copy =
-        Stream.of(Copy.values())
-            .filter(known -> known.word().equals(response.path(COPY).stringValue(null)))
+        Word.find(Copy.values(), response.path(COPY).stringValue(null))
             .filter(_ -> next.isString() || next.isMissingNode())
-            .findAny()
             .orElseThrow(() -> new NotAcknowledgedException("its page of locks is malformed"));
     return new LockPage(copy, data, Optional.ofNullable(next.stringValue(null)));
   }

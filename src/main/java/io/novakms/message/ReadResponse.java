@@ -3,7 +3,6 @@ package io.novakms.message;
 import io.novakms.crypto.LenientJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.MemoryState;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,11 +142,6 @@ public record ReadResponse(
 
   private static List<String> texts(JsonNode array) {
     return array.valueStream().map(value -> value.asString("")).toList();
-  }
-
-  /** Returns the member's incarnation. */
-  public IncarnationView view() {
-    return memory.view();
   }
 
   /** Returns the response as it goes into the envelope. */

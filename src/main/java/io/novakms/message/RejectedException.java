@@ -8,7 +8,7 @@ public final class RejectedException extends Exception {
 
   /** A refusal for {@code rejection}. */
   public RejectedException(Rejection rejection) {
-    super(rejection.code(), null, false, false);
+    super(rejection.word(), null, false, false);
     this.rejection = rejection;
   }
 

@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import java.util.Locale;
+import io.novakms.model.Word;
 
-/** Why a peer's record is not even merged (protocol, section 7). */
-public enum Rejection {
+/** Why a peer's record is not merged: a word in {@code skip_reasons} (protocol, section 7). */
+public enum Rejection implements Word {
   /** It does not have the shape of a record. */
   MALFORMED_RECORD,
   /** It is said to belong to an app that can't be: 0 is the cluster's own, or no number at all. */
@@ -25,15 +25,8 @@ public enum Rejection {
   /** Whether the registry has its app could not be found out now. */
   APP_UNKNOWN;
 
-  private final String code = name().toLowerCase(Locale.ROOT);
-
   /** Whether another node, with another clock or other limits, may rightly accept the record. */
   public boolean isByLimits() {
     return this != MALFORMED_RECORD && this != BAD_APP_ID && this != DECRYPTION_FAILED;
-  }
-
-  /** The word in {@code skip_reasons}. */
-  public String code() {
-    return code;
   }
 }

@@ -66,7 +66,7 @@ public record MajoritySnapshot(
 
   private static boolean isReached(PeerSnapshot peer, Optional<PeerProgress> push) {
     Optional<String> failure = push.flatMap(PeerProgress::failure);
-    return !failure.equals(Optional.of(PushFailure.Kind.NOT_SERVING.code()))
+    return !failure.equals(Optional.of(PushFailure.Kind.NOT_SERVING.word()))
         && Participation.currentFailure(peer, push)
             .filter(Participation.NO_RESPONSE::contains)
             .isEmpty()

@@ -26,7 +26,7 @@ public enum Participation {
   SILENT;
 
   static final Set<String> NO_RESPONSE =
-      Set.of(PushFailure.Kind.UNREACHABLE.code(), PushFailure.Kind.TIMED_OUT.code());
+      Set.of(PushFailure.Kind.UNREACHABLE.word(), PushFailure.Kind.TIMED_OUT.word());
 
   /** The reasons that close the gate of a node whose master secret is verified, only to apps. */
   private static final Set<Reason> CLOSED_TO_APPS =

@@ -95,7 +95,7 @@ public record PeerDetails(
     if (node.path("counts_in").isArray()) {
       List<String> named =
           node.path("counts_in").valueStream().map(one -> one.asString("")).toList();
-      services.removeIf(service -> !named.contains(service.field()));
+      services.removeIf(service -> !named.contains(service.word()));
     } else if (!node.path("vouches").asBoolean(true)) {
       services.clear();
     } else if (node.path("awaits_claims").asBoolean(false)) {

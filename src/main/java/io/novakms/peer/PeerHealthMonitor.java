@@ -235,13 +235,7 @@ public final class PeerHealthMonitor {
 
   private void ask(Peer peer, CompletableFuture<Void> probed) {
     long start = ticker.nanos();
-    CompletableFuture<PeerStatus> answer;
-    try {
-      answer = transport.status(peer);
-    } catch (RuntimeException e) {
-      answer = CompletableFuture.failedFuture(e);
-    }
-    answer
+    Failures.caught(() -> transport.status(peer))
         .handle((status, failure) -> result(start, status, failure))
         .whenComplete(
             LogContext.carried(

@@ -3,12 +3,11 @@ package io.novakms.peer;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
+import io.novakms.model.Word;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -47,7 +46,7 @@ public record PeerStatus(
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_.:/-]{1,64}");
 
   /** The states of a master secret that the protocol names. */
-  public enum SecretState {
+  public enum SecretState implements Word {
     /** None yet. */
     UNINITIALIZED,
     /** Made by the peer itself. */
@@ -78,7 +77,8 @@ public record PeerStatus(
     if (!node.isObject()) {
       throw new IllegalArgumentException("a status must have an object 'node'");
     }
-    SecretState secret = state(node.path("master_secret").path("state").asString(""));
+    String state = node.path("master_secret").path("state").asString("");
+    SecretState secret = Word.find(SecretState.values(), state).orElse(SecretState.UNKNOWN);
     boolean initialized = node.path("master_secret_initialized").asBoolean(false);
     boolean holds = secret != SecretState.UNINITIALIZED && secret != SecretState.UNKNOWN;
     boolean available = node.path("service_available").asBoolean(false);
@@ -147,13 +147,6 @@ public record PeerStatus(
     return secret == SecretState.UNINITIALIZED || node.path("master_secret_initialized").isBoolean()
         ? SecretHolding.NONE
         : SecretHolding.UNKNOWN;
-  }
-
-  private static SecretState state(String text) {
-    return Stream.of(SecretState.values())
-        .filter(state -> state.name().toLowerCase(Locale.ROOT).equals(text))
-        .findFirst()
-        .orElse(SecretState.UNKNOWN);
   }
 
   static Optional<Wallet> wallet(String text) {

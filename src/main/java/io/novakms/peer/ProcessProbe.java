@@ -67,16 +67,10 @@ public record ProcessProbe(PeerHttp http, RandomGenerator random, Duration reque
   /** Asks the node at {@code url}. Returns at once, and the result never fails. */
   public CompletableFuture<Sighting> ask(URI url, Wallet wallet, SyncMac mac) {
     String challenge = newToken();
-    try {
-      return http.send(
-              PeerHttp.Request.get(URI.create(url + "/status?challenge=" + challenge)),
-              requestTime,
-              head -> MAX_STATUS_BYTES)
-          .thenApply(answer -> read(answer, wallet, challenge, mac))
-          .exceptionally(ProcessProbe::failed);
-    } catch (RuntimeException e) {
-      return CompletableFuture.completedFuture(failed(e));
-    }
+    var request = PeerHttp.Request.get(URI.create(url + "/status?challenge=" + challenge));
+    return Failures.caught(() -> http.send(request, requestTime, _ -> MAX_STATUS_BYTES))
+        .thenApply(answer -> read(answer, wallet, challenge, mac))
+        .exceptionally(ProcessProbe::failed);
   }
 
   private static Sighting failed(Throwable failure) {

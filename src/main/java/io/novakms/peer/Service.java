@@ -1,9 +1,9 @@
 package io.novakms.peer;
 
-import java.util.Locale;
+import io.novakms.model.Word;
 
 /** A kind of request that a {@link ServiceVerdict} covers. */
-public enum Service {
+public enum Service implements Word {
   /** Derived keys, and signatures without a budget. */
   KEYS,
   /** Default reads and lists. */
@@ -17,13 +17,8 @@ public enum Service {
   /** Storing a lock. Its confirmation needs every member, and is not covered. */
   LOCKS;
 
-  /** Returns its name in {@code /status}. */
-  public String field() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
   /** Returns its name at the start of a sentence. */
   public String label() {
-    return name().charAt(0) + field().substring(1).replace('_', ' ');
+    return name().charAt(0) + word().substring(1).replace('_', ' ');
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.peer;
 
 import io.novakms.model.Reason;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -59,8 +58,8 @@ public record ServiceVerdict(
     }
     Map<Service, Optional<Refusal>> claims = new EnumMap<>(Service.class);
     Stream.of(Service.CONDITIONAL_WRITES, Service.PAYMENTS, Service.LOCKS)
-        .filter(service -> isOutcome(json.path(service.field())))
-        .forEach(service -> claims.put(service, refusal(json.path(service.field()))));
+        .filter(service -> isOutcome(json.path(service.word())))
+        .forEach(service -> claims.put(service, refusal(json.path(service.word()))));
     return Optional.of(
         new ServiceVerdict(
             refusal(json.path("keys")),
@@ -122,7 +121,7 @@ public record ServiceVerdict(
   /** Returns the outcome of one of the {@link #outcomes} in a few words, such as "Reads work". */
   public String summary(Service service) {
     if (isPartial(service)) {
-      String name = service.label().toLowerCase(Locale.ROOT);
+      String name = service.word().replace('_', ' ');
       return service == Service.READS ? "Reads of absent keys fail" : "Large " + name + " fail";
     }
     return service.label() + (outcomes().get(service).isEmpty() ? " work" : " fail");
@@ -135,7 +134,7 @@ public record ServiceVerdict(
         "service", keys.isPresent() ? "none" : firstRefusal().isPresent() ? "limited" : "full");
     json.put("headline", headline());
     outcomes()
-        .forEach((service, refusal) -> describe(service, refusal, json.putObject(service.field())));
+        .forEach((service, refusal) -> describe(service, refusal, json.putObject(service.word())));
     return json.put("caution", caution.orElse(null));
   }
 

@@ -25,25 +25,15 @@ import tools.jackson.databind.node.ObjectNode;
  * answer (protocol, section 7). It can only be called with a verified secret, so an unverified one
  * is never given away. Where this node demands it, the member has to prove first that it runs an
  * image that is allowed. The candidate of a rotation is given to its recipients in the same way.
+ *
+ * @param handovers decides which members may have the secret
+ * @param candidates returns a rotation's candidate for a member, or throws a refusal
  */
-public final class MasterSecretHandler implements SyncHandler {
-  private final SecretSealing sealing;
-  private final Handovers handovers;
-  private final BiFunction<Wallet, SecretHash, MasterSecret> candidates;
-
-  /**
-   * Creates a handler that seals with {@code sealing}, for members that {@code handovers} allow.
-   *
-   * @param candidates returns a rotation's candidate for a member, or throws a refusal
-   */
-  public MasterSecretHandler(
-      SecretSealing sealing,
-      Handovers handovers,
-      BiFunction<Wallet, SecretHash, MasterSecret> candidates) {
-    this.candidates = candidates;
-    this.sealing = sealing;
-    this.handovers = handovers;
-  }
+public record MasterSecretHandler(
+    SecretSealing sealing,
+    Handovers handovers,
+    BiFunction<Wallet, SecretHash, MasterSecret> candidates)
+    implements SyncHandler {
 
   @Override
   public ObjectNode answer(SyncRequest request) {

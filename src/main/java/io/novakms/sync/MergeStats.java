@@ -77,14 +77,14 @@ public final class MergeStats {
   static List<String> words() {
     return Stream.concat(
             Stream.of(MergeOutcome.values()).map(MergeOutcome::code),
-            Stream.of(Rejection.values()).map(Rejection::code))
+            Stream.of(Rejection.values()).map(Rejection::word))
         .toList();
   }
 
   /** Adds these counts to {@code all}, which counts {@link #words()}. */
   void addTo(Counts<String> all) {
     outcomes.forEach((outcome, count) -> all.add(outcome.code(), count));
-    rejections.forEach((why, count) -> all.add(why.code(), count));
+    rejections.forEach((why, count) -> all.add(why.word(), count));
   }
 
   /** Why records were skipped or rejected, with how many were. */
@@ -96,7 +96,7 @@ public final class MergeStats {
             reasons.put(outcome.code(), count);
           }
         });
-    rejections.forEach((why, count) -> reasons.put(why.code(), count));
+    rejections.forEach((why, count) -> reasons.put(why.word(), count));
     return reasons;
   }
 

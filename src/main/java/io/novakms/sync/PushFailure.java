@@ -4,10 +4,10 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.RedactedFailure;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.model.KmsException;
+import io.novakms.model.Word;
 import io.novakms.peer.Failures;
 import io.novakms.peer.PeerException;
 import java.lang.System.Logger.Level;
-import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
@@ -22,8 +22,8 @@ public record PushFailure(Kind kind, String detail) {
   private static final int PAYLOAD_TOO_LARGE = 413;
   private static final int UNAVAILABLE = 503;
 
-  /** The kinds of failure. */
-  public enum Kind {
+  /** The kinds of failure. Their words appear in {@code /status} and in metrics. */
+  public enum Kind implements Word {
     /** No connection. */
     UNREACHABLE,
     /** No answer in time. */
@@ -43,14 +43,7 @@ public record PushFailure(Kind kind, String detail) {
     /** This node could not send it: its TEE does not answer, or the like. */
     NOT_SENT,
     /** A fault of this node. */
-    INTERNAL;
-
-    private final String code = name().toLowerCase(Locale.ROOT);
-
-    /** The word in {@code /status} and in metrics. */
-    public String code() {
-      return code;
-    }
+    INTERNAL
   }
 
   /** What a failed future stands for. */

@@ -135,7 +135,7 @@ public record RecordIntake(
     try {
       return checked(reader(app), secret.keys().dataKey(app), json, latestMs());
     } catch (RejectedException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "the record is refused: " + e.rejection().code(), e);
+      throw new KmsException(Kind.BAD_REQUEST, "the record is refused: " + e.rejection().word(), e);
     }
   }
 

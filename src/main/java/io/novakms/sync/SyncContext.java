@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.Transfers;
@@ -48,11 +49,8 @@ public record SyncContext(
   /** Sends a request that {@code secret} authenticates. Never throws: the future fails instead. */
   public CompletableFuture<JsonNode> tryAsk(
       Peer peer, ObjectNode request, VerifiedSecret secret, Duration time) {
-    try {
-      return transport.sync(peer, request, Optional.of(secret.syncMac()), time);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    return Failures.caught(
+        () -> transport.sync(peer, request, Optional.of(secret.syncMac()), time));
   }
 
   /**

@@ -72,7 +72,7 @@ public class StatusResource {
     ObjectNode node = status.withObjectProperty("node");
     node.set("verdict", Verdicts.of(observer.rules(), now, findings).json());
     ArrayNode countsIn = node.putArray("counts_in");
-    observer.rules().countsIn().forEach(service -> countsIn.add(service.field()));
+    observer.rules().countsIn().forEach(service -> countsIn.add(service.word()));
     node.put("write_concern", now.replication().concern().code())
         .put("url_problem", observer.urlProblem().orElse(null))
         .put("data_problem", observer.dataProblem().orElse(null))

@@ -304,12 +304,7 @@ final class LegacyPull {
 
   /** Sends a request of {@code attempt}, and goes on with its answer, on another thread. */
   private <T> void send(Attempt attempt, Supplier<CompletableFuture<T>> request, Consumer<T> then) {
-    CompletableFuture<T> answer;
-    try {
-      answer = request.get();
-    } catch (RuntimeException e) {
-      answer = CompletableFuture.failedFuture(e);
-    }
+    CompletableFuture<T> answer = Failures.caught(request);
     synchronized (this) {
       attempt.request = answer;
     }

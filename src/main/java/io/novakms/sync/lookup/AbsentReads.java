@@ -159,7 +159,7 @@ public final class AbsentReads {
   private Optional<DataRecord> await(KeyLookup question, long begun, MemberWait wait) {
     Answer answer =
         waiting.await(question.result(), () -> wait.left(timeout)).orElse(Answer.UNDECIDED);
-    Duration waited = since(begun);
+    Duration waited = ticker.since(begun);
     if (!answer.isKnown() && question.isClaimed()) {
       RecordKey asked = question.recordKey();
       return readClaimed(question.secret(), asked.app(), asked.key(), begun, wait);
@@ -176,14 +176,10 @@ public final class AbsentReads {
   private Optional<DataRecord> readClaimed(
       VerifiedSecret secret, AppId app, String key, long begun, MemberWait wait) {
     if (wait.left(timeout.multipliedBy(2)).isNegative()) {
-      count(since(begun));
+      count(ticker.since(begun));
       throw new UndecidedException("the other members did not answer in time: read the key again");
     }
     return claimed.read(secret, app, key);
-  }
-
-  private Duration since(long begun) {
-    return Duration.ofNanos(ticker.nanos() - begun);
   }
 
   /** Returns the check for present values, given how often the node's disk has refused records. */

@@ -5,6 +5,7 @@ import io.novakms.message.MembershipReport;
 import io.novakms.model.Reason;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerSet;
@@ -92,7 +93,7 @@ public final class Departures {
    */
   void announce(VerifiedSecret secret, MembershipReport report, Runnable confirmed) {
     for (Map.Entry<Peer, Departure> removed : unasked().entrySet()) {
-      ask(secret, report, removed.getKey())
+      Failures.caught(() -> ask(secret, report, removed.getKey()))
           .whenComplete(
               (hasLeft, failure) -> {
                 if (ended(removed.getValue(), failure == null && hasLeft)) {
@@ -104,14 +105,10 @@ public final class Departures {
 
   private CompletableFuture<Boolean> ask(
       VerifiedSecret secret, MembershipReport report, Peer peer) {
-    try {
-      return transport
-          .sync(peer, report.toRequest(), Optional.of(secret.syncMac()), requestTime)
-          .thenApply(response -> MembershipJson.log(response).isPresent())
-          .exceptionallyCompose(refused -> confirmsRemoval(peer, report));
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    return transport
+        .sync(peer, report.toRequest(), Optional.of(secret.syncMac()), requestTime)
+        .thenApply(response -> MembershipJson.log(response).isPresent())
+        .exceptionallyCompose(refused -> confirmsRemoval(peer, report));
   }
 
   /** Nobody signs a status, so the member's wallet must confirm it. */

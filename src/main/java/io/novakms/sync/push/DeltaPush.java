@@ -63,8 +63,7 @@ public final class DeltaPush {
   private final List<Delivery> deliveries = new ArrayList<>();
   private final PendingWrites writes = new PendingWrites();
   // Batches and checks that are started once the lock is released.
-  private final List<Started> started = new ArrayList<>();
-  private final List<Runnable> checks = new ArrayList<>();
+  private final List<Runnable> unstarted = new ArrayList<>();
   private final Set<PeerReplicator> paused = new HashSet<>();
   private boolean retries;
   // Of the master secret at the last push; null before.
@@ -72,8 +71,6 @@ public final class DeltaPush {
   private VerifiedSecret lastSecret;
   private long lastRound;
   private boolean stopped;
-
-  private record Started(PeerReplicator replicator, BatchPush batch) {}
 
   /**
    * A caller waits until enough members hold everything up to {@code head}, but not for pushes of
@@ -366,13 +363,20 @@ public final class DeltaPush {
   private void serve(PeerReplicator replicator, long now) {
     Optional<BatchPush> batch = replicator.next(signer, writes.before(), now);
     while (batch.isPresent()) {
-      started.add(new Started(replicator, batch.get()));
+      BatchPush next = batch.get();
+      unstarted.add(() -> start(replicator, next));
       batch = replicator.next(signer, writes.before(), now);
     }
     Optional<Duration> pause = replicator.pause(now);
     if (pause.isPresent() && paused.add(replicator)) {
       context.scheduler().after(pause.get(), () -> resume(replicator));
     }
+  }
+
+  private void start(PeerReplicator replicator, BatchPush batch) {
+    batch.start(
+        LogContext.carried(
+            (ack, failure) -> locked(() -> finish(replicator, batch, ack, failure))));
   }
 
   private void resume(PeerReplicator replicator) {
@@ -415,7 +419,7 @@ public final class DeltaPush {
         free--;
         DeliveryCheck check =
             replicator.skipped.begin(repair.orElseThrow(), lastSecret, replicator.peer());
-        checks.add(() -> check.start(outcome -> checked(replicator, check, outcome)));
+        unstarted.add(() -> check.start(outcome -> checked(replicator, check, outcome)));
       }
     }
   }
@@ -469,16 +473,16 @@ public final class DeltaPush {
   }
 
   /** Notes the end of a batch, under the lock. */
-  private void finish(Started done, DeltaResponse ack, Throwable failure) {
-    PeerReplicator replicator = done.replicator();
-    if (!replicator.isRunning(done.batch())) {
+  private void finish(
+      PeerReplicator replicator, BatchPush batch, DeltaResponse ack, Throwable failure) {
+    if (!replicator.isRunning(batch)) {
       return;
     }
     long now = ticker.nanos();
     boolean goOn =
         failure == null
-            ? acknowledged(replicator, done.batch(), ack, now)
-            : replicator.failed(done.batch(), PushFailure.logged("a push", failure), now);
+            ? acknowledged(replicator, batch, ack, now)
+            : replicator.failed(batch, PushFailure.logged("a push", failure), now);
     if (goOn) {
       serve(replicator, now);
     }
@@ -523,9 +527,7 @@ public final class DeltaPush {
    *     them, because hundreds of requests would then keep the lock from the tick and the pushes
    */
   private void locked(Supplier<Collection<PendingWrite>> affected, Runnable work) {
-    List<Started> unsent;
-    List<Runnable> unreported;
-    List<Runnable> unchecked;
+    List<Runnable> after;
     synchronized (this) {
       work.run();
       replicators.settle(affected.get());
@@ -533,17 +535,10 @@ public final class DeltaPush {
       feed.acknowledged(signer == null ? ChangeFeed.UNKNOWN : replicators.acknowledgedTo());
       feed.replicated(
           signer == null ? ChangeFeed.START : replicators.heldTo(WriteConcern.MAJORITY));
-      unsent = List.copyOf(started);
-      started.clear();
-      unchecked = List.copyOf(checks);
-      checks.clear();
-      unreported = deliveries.isEmpty() ? List.of() : ended(ticker.nanos());
+      after = new ArrayList<>(unstarted);
+      unstarted.clear();
+      after.addAll(deliveries.isEmpty() ? List.of() : ended(ticker.nanos()));
     }
-    for (Started next : unsent) {
-      next.batch()
-          .start(LogContext.carried((ack, failure) -> locked(() -> finish(next, ack, failure))));
-    }
-    unchecked.forEach(Runnable::run);
-    unreported.forEach(Runnable::run);
+    after.forEach(Runnable::run);
   }
 }

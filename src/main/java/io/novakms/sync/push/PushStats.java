@@ -95,7 +95,7 @@ final class PushStats {
         underWay,
         Optional.ofNullable(lastSuccess),
         Optional.ofNullable(lastFailure),
-        Optional.ofNullable(failure).map(why -> why.kind().code()),
+        Optional.ofNullable(failure).map(why -> why.kind().word()),
         Optional.ofNullable(failure).map(PushFailure::detail),
         wait.isZero() ? Optional.empty() : Optional.of(clock.instant().plus(wait)),
         sent,

@@ -53,7 +53,7 @@ final class WriteDeadlines {
 
   /** Returns whether a write may still get a timestamp, or become a claim. */
   boolean mayStamp() {
-    return age().compareTo(timeout.multipliedBy(TIMEOUTS_TO_STAMP)) <= 0;
+    return ticker.since(askedAt).compareTo(timeout.multipliedBy(TIMEOUTS_TO_STAMP)) <= 0;
   }
 
   /** Returns how much longer to wait for the members. */
@@ -64,10 +64,6 @@ final class WriteDeadlines {
 
   /** Returns the rest of the maximum wait, if there is one. */
   Optional<Duration> leftInAll() {
-    return maxWait.map(limit -> limit.minus(age()));
-  }
-
-  private Duration age() {
-    return Duration.ofNanos(ticker.nanos() - askedAt);
+    return maxWait.map(limit -> limit.minus(ticker.since(askedAt)));
   }
 }

@@ -240,7 +240,7 @@ final class WriteRounds {
               : node.waiting
                   .await(pending.result(), deadlines::leftForMembers)
                   .orElseGet(WriteResult.Ended::new);
-      Duration waited = elapsed();
+      Duration waited = node.ticker.since(begun);
       if (result instanceof WriteResult.Held held) {
         keepsItsTime(record);
         sync.await();
@@ -252,7 +252,7 @@ final class WriteRounds {
     }
 
     KmsException notHeld() {
-      count(elapsed());
+      count(node.ticker.since(begun));
       String remedy = node.claimed.map(ClaimedKeys::awaitedConsent).orElse("");
       return refused(
           node.push.holders(pending)
@@ -312,13 +312,9 @@ final class WriteRounds {
         if (e.code().equals(NOT_REPLICATED)) {
           throw e;
         }
-        count(elapsed());
+        count(node.ticker.since(begun));
         throw refused(e.getMessage());
       }
-    }
-
-    private Duration elapsed() {
-      return Duration.ofNanos(node.ticker.nanos() - begun);
     }
   }
 

@@ -204,7 +204,7 @@ final class MemberLink {
 
   /** Hands the answers to their reads, and returns whether the member counts. */
   private boolean deliver(Message message, VerifiedSecret secret, ReadResponse response) {
-    node.context().catchUp().learn(response.view());
+    node.context().catchUp().learn(response.memory().view());
     Map<RecordKey, List<Offer>> offers = node.offers(secret, response.data(), member);
     Iterator<ReadResponse.Answer> answers = response.answers().iterator();
     Map<Poll, List<Runnable>> replies = new LinkedHashMap<>();

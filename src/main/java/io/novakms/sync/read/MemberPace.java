@@ -101,7 +101,7 @@ final class MemberPace {
       return Optional.of(Duration.ZERO);
     }
     if (inFlight.isEmpty()) {
-      return Optional.of(wasShared ? until(lastAt + gatheringNanos()) : Duration.ZERO);
+      return Optional.of(wasShared ? ticker.until(lastAt + gatheringNanos()) : Duration.ZERO);
     }
     // A near member gets a second message only if the first may be lost: sharing saves CPU time.
     long roundTrip = roundTrip().orElse(0L);
@@ -109,16 +109,12 @@ final class MemberPace {
         roundTrip >= DISTANT_NANOS
             ? Math.max(roundTrip, usual()) / (MAX_IN_FLIGHT - 1)
             : patience() * inFlight.size() * inFlight.size();
-    return Optional.of(until(inFlight.getLast() + gap));
+    return Optional.of(ticker.until(inFlight.getLast() + gap));
   }
 
   /** A message costs both nodes as much CPU time as several reads, so a busy node sends fewer. */
   private long gatheringNanos() {
     return usual() < DISTANT_NANOS ? Math.min(usual(), MAX_GATHERING_NANOS) : 0;
-  }
-
-  private Duration until(long nanos) {
-    return Duration.ofNanos(Math.max(0, nanos - ticker.nanos()));
   }
 
   /** Notes a message with the questions of {@code requests} requests. */

@@ -79,7 +79,7 @@ final class Poll implements AutoCloseable {
   void answered(ReadResponse response, List<Runnable> replies) {
     post(
         () -> {
-          Wallet member = response.view().member();
+          Wallet member = response.memory().view().member();
           if (admit(member, response.memory(), response.hasClaims())) {
             replies.forEach(Runnable::run);
           }
@@ -179,8 +179,7 @@ final class Poll implements AutoCloseable {
 
   /** Returns whether the answers of {@code members} include one of every majority. */
   boolean isMajority(Set<Wallet> members) {
-    return areMany(members)
-        && majorities.computeIfAbsent(members, all -> wouldBeMajority(counted(all)));
+    return majorities.computeIfAbsent(members, all -> wouldBeMajority(counted(all)));
   }
 
   /**
@@ -204,10 +203,6 @@ final class Poll implements AutoCloseable {
 
   private boolean wouldBeMajority(Set<Wallet> members) {
     return quorum.isReached(members, others.size() + 1);
-  }
-
-  private boolean areMany(Set<Wallet> members) {
-    return members.size() >= new Majority(others.size() + 1).size();
   }
 
   private boolean areAllButTheLost(Set<Wallet> members) {

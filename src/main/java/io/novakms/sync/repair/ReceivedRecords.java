@@ -40,16 +40,6 @@ public final class ReceivedRecords {
     return repaired.sum();
   }
 
-  /**
-   * Returns once a restart of this node does not forget what the digest has now. A peer that is
-   * told that this node holds a deletion may forget it, so that has to be true after a restart.
-   *
-   * @throws io.novakms.model.KmsException UNAVAILABLE where that can't be said
-   */
-  void awaitDurable() {
-    intake.awaitDurable();
-  }
-
   /** Merges {@code data}, of which {@code from} says what is {@code offered}. */
   MergeStats take(
       VerifiedSecret secret, RecordData data, List<OfferedRecord> offered, Wallet from) {

@@ -63,7 +63,8 @@ public record RepairHandler(
   @Override
   public ObjectNode answer(SyncRequest request) {
     ObjectNode answer = answerNow(request).toJson();
-    received.awaitDurable();
+    // A peer that learns of a deletion here may forget it, so a restart must not.
+    received.intake.awaitDurable();
     if (isLoading() || received.transfers.incoming.isHeldAgainst(request.caller())) {
       TransferJson.markBusy(answer);
     }

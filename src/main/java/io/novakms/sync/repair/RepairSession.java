@@ -150,7 +150,8 @@ final class RepairSession {
     isSelfInDebt = own.isInDebt();
     Optional<IncarnationView> view = Optional.of(own.view()).filter(reported -> !own.isCaughtUp());
     RepairRequest request = RepairRequest.ofDigest(Ranges.total(digest), view);
-    received.awaitDurable();
+    // A peer that learns of a deletion here may forget it, so a restart must not.
+    received.intake.awaitDurable();
     return new Step(request, this::compareRanges);
   }
 
