@@ -3,11 +3,11 @@ package io.novakms.message;
 import io.novakms.crypto.LenientJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -82,21 +82,15 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
    * @throws KmsException BAD_REQUEST if it is malformed
    */
   public static ReadRequest of(JsonNode body, Wallet caller) {
-    try {
-      return new ReadRequest(
-          IncarnationViewJson.memory(body, caller).view(),
-          body.path(LookupRequest.KEYS)
-              .valueStream()
-              .limit(MAX_QUESTIONS + 1L)
-              .map(ReadRequest::question)
-              .toList(),
-          new RecordData(body.path(SyncJson.DATA)));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          Kind.BAD_REQUEST,
-          "'keys' must be an array of at most " + MAX_QUESTIONS + " well-formed keys and lists",
-          e);
-    }
+    Stream<JsonNode> entries =
+        body.path(LookupRequest.KEYS).valueStream().limit(MAX_QUESTIONS + 1L);
+    return KmsException.parse(
+        () ->
+            new ReadRequest(
+                IncarnationViewJson.memory(body, caller).view(),
+                entries.map(ReadRequest::question).toList(),
+                new RecordData(body.path(SyncJson.DATA))),
+        "'keys' must be an array of at most " + MAX_QUESTIONS + " well-formed keys and lists");
   }
 
   private static Question question(JsonNode json) {

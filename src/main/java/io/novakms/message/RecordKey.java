@@ -34,16 +34,12 @@ public record RecordKey(AppId app, String key) {
                 request.path(LookupRequest.KEYS).valueStream(),
                 request.path(ClaimBatch.CLAIMS).valueStream())
             .flatMap(entries -> entries)
-            .flatMap(entry -> named(entry.path(APP_ID).asString(""), entry));
-    Stream<RecordKey> pushed =
-        request
-            .path(SyncJson.DATA)
-            .propertyStream()
-            .flatMap(app -> app.getValue().valueStream().flatMap(one -> named(app.getKey(), one)));
-    return Stream.concat(asked, pushed);
+            .flatMap(RecordKey::named);
+    return Stream.concat(asked, RecordData.times(request).keySet().stream());
   }
 
-  private static Stream<RecordKey> named(String app, JsonNode entry) {
+  private static Stream<RecordKey> named(JsonNode entry) {
+    String app = entry.path(APP_ID).asString("");
     return RecordData.app(app).map(id -> new RecordKey(id, entry.path(KEY).asString(""))).stream();
   }
 

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record UncountedWrites(
     long untilMs, Map<RecordKey, Long> promises, Map<RecordKey, Predecessor> predecessors) {
   /** All count. */
-  public static final UncountedWrites NONE = new UncountedWrites(-1, Map.of());
+  public static final UncountedWrites NONE = new UncountedWrites(-1, Map.of(), Map.of());
 
   static final String UNTIL = "claimed_until_ms";
   static final String CLAIMED = "claimed";
@@ -31,11 +31,6 @@ public record UncountedWrites(
   public UncountedWrites {
     promises = Collections.unmodifiableMap(new LinkedHashMap<>(promises));
     predecessors = Collections.unmodifiableMap(new LinkedHashMap<>(predecessors));
-  }
-
-  /** Creates the statement of a member that reports no predecessors. */
-  public UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
-    this(untilMs, promises, Map.of());
   }
 
   static UncountedWrites of(JsonNode answer) {

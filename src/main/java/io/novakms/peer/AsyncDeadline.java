@@ -45,13 +45,7 @@ public final class AsyncDeadline<T> {
    */
   public CompletableFuture<T> result(CompletableFuture<T> last) {
     last.whenComplete(
-        (done, failure) -> {
-          if (failure == null) {
-            result.complete(done);
-          } else {
-            result.completeExceptionally(bare(Failures.cause(failure)));
-          }
-        });
+        (done, failure) -> Failures.pass(result, done, bare(Failures.cause(failure))));
     return result;
   }
 

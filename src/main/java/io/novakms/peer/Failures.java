@@ -18,6 +18,15 @@ public final class Failures {
     }
   }
 
+  /** Completes {@code future} with {@code result}, or with {@code failure} unless that is null. */
+  public static <T> void pass(CompletableFuture<T> future, T result, Throwable failure) {
+    if (failure == null) {
+      future.complete(result);
+    } else {
+      future.completeExceptionally(failure);
+    }
+  }
+
   /** {@code failure} without the wrappers that futures put around it. */
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure;

@@ -38,9 +38,7 @@ public interface PeerTransport {
    *
    * @return fails with a {@link PeerException} if the peer refuses or does not respond
    */
-  default CompletableFuture<Boolean> confirmsRemoval(Peer peer, long block) {
-    return CompletableFuture.completedFuture(false);
-  }
+  CompletableFuture<Boolean> confirmsRemoval(Peer peer, long block);
 
   /**
    * Sends {@code POST /sync}: proves possession of this node's wallet, seals {@code body} for the
@@ -69,24 +67,18 @@ public interface PeerTransport {
    * As {@link #sync}, for a caller on a worker thread that has nothing else to do: the request may
    * be signed and sealed on it, before this returns.
    */
-  default CompletableFuture<JsonNode> syncFromWorker(
-      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return sync(peer, body, mac, deadline);
-  }
+  CompletableFuture<JsonNode> syncFromWorker(
+      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline);
 
   /**
    * Returns the requests of the {@linkplain Transfers#LONG long} transfers that are running with
    * any peer. The caller must not change them.
    */
-  default List<JsonNode> longTransfers() {
-    return List.of();
-  }
+  List<JsonNode> longTransfers();
 
   /**
    * Returns the time since a {@linkplain Transfers#LONG long} transfer with any peer succeeded:
    * zero while one is running, and empty if there has been none.
    */
-  default Optional<Duration> sinceLongTransfer() {
-    return Optional.empty();
-  }
+  Optional<Duration> sinceLongTransfer();
 }

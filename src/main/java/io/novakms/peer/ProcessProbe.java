@@ -67,8 +67,11 @@ public record ProcessProbe(PeerHttp http, RandomGenerator random, Duration reque
   /** Asks the node at {@code url}. Returns at once, and the result never fails. */
   public CompletableFuture<Sighting> ask(URI url, Wallet wallet, SyncMac mac) {
     String challenge = newToken();
-    var request = PeerHttp.Request.get(URI.create(url + "/status?challenge=" + challenge));
-    return Failures.caught(() -> http.send(request, requestTime, _ -> MAX_STATUS_BYTES))
+    String target = url + "/status?challenge=" + challenge;
+    return Failures.caught(
+            () ->
+                http.send(
+                    PeerHttp.Request.get(URI.create(target)), requestTime, _ -> MAX_STATUS_BYTES))
         .thenApply(answer -> read(answer, wallet, challenge, mac))
         .exceptionally(ProcessProbe::failed);
   }

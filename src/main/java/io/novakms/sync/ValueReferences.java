@@ -15,6 +15,7 @@ import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.AmendingTransport;
 import io.novakms.peer.AsyncDeadline;
+import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerKind;
@@ -190,7 +191,7 @@ public final class ValueReferences extends AmendingTransport {
           CompletableFuture.completedFuture(request).thenCompose(this::ask);
       return response
           .thenApply(this::lacking)
-          .whenComplete((lacking, failure) -> end(flight, failure))
+          .whenComplete((lacking, failure) -> Failures.pass(flight, null, failure))
           .thenCompose(lacking -> next(response.getNow(null), lacking));
     }
 
@@ -263,14 +264,6 @@ public final class ValueReferences extends AmendingTransport {
               lacking(response).isEmpty()
                   ? CompletableFuture.completedFuture(response)
                   : attempt());
-    }
-  }
-
-  private static void end(CompletableFuture<Void> flight, Throwable failure) {
-    if (failure == null) {
-      flight.complete(null);
-    } else {
-      flight.completeExceptionally(failure);
     }
   }
 }

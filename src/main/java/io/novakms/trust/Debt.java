@@ -43,13 +43,8 @@ public record Debt(Cause cause, Optional<Wallet> witness, long limit, long lostB
     EARLIER
   }
 
-  /** Creates a debt that no damage has caused. */
-  public Debt(Cause cause, Optional<Wallet> witness, long limit) {
-    this(cause, witness, limit, 0);
-  }
-
   static Debt of(Cause cause, long limit) {
-    return new Debt(cause, Optional.empty(), limit);
+    return new Debt(cause, Optional.empty(), limit, 0);
   }
 
   Debt because(Cause next) {

@@ -167,7 +167,7 @@ final class Transition {
     long begins = Math.max(found.incarnation(), owed.nextIncarnation());
     note = Optional.of(owed.lost());
     Optional<Wallet> reporter = witness.or(() -> debt.flatMap(Debt::witness));
-    debt = Optional.of(new Debt(cause, reporter, Math.min(limit(), begins)));
+    debt = Optional.of(new Debt(cause, reporter, Math.min(limit(), begins), 0));
   }
 
   /** Ends the debt without its journal, whose position then no longer matters. */

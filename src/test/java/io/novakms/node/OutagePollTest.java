@@ -13,7 +13,6 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerTransport;
 import io.novakms.registry.RecentCallers;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.claim.EventLoop;
@@ -21,6 +20,7 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
+import io.novakms.testing.TestTransport;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-class OutagePollTest implements PeerTransport {
+class OutagePollTest implements TestTransport {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
   private static final OutageReport FAILING =
       new OutageReport(

@@ -28,7 +28,6 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerTransport;
 import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
@@ -37,6 +36,7 @@ import io.novakms.testing.Members;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestParts;
+import io.novakms.testing.TestTransport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -386,7 +386,7 @@ class AttestedFetchTest {
   }
 
   /** Carries requests to a node that serves, and may put another proof into its answers. */
-  private static final class Wire implements PeerTransport {
+  private static final class Wire implements TestTransport {
     private final SyncService service;
     private int sent;
     private String protocol = "[\"attested_secret\"]";

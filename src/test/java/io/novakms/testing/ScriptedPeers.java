@@ -5,7 +5,6 @@ import io.novakms.message.RecordKey;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerTransport;
 import io.novakms.peer.ProtocolNumber;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +34,7 @@ public record ScriptedPeers(
     Supplier<List<JsonNode>> travelling,
     Function<Peer, PeerKind> kinds,
     IntSupplier number)
-    implements PeerTransport {
+    implements TestTransport {
   /** The proof of every request. */
   public static final String SIGNATURE = "0x" + "5a".repeat(65);
 

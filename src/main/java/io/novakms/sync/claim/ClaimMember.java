@@ -263,7 +263,7 @@ final class ClaimMember {
         settle(secret, recordKey);
       }
     }
-    new UncountedWrites(forgottenMs, promises).writeTo(answer);
+    new UncountedWrites(forgottenMs, promises, Map.of()).writeTo(answer);
   }
 
   /** Returns the records that a delta is about to meet here; none if its sender has no use. */

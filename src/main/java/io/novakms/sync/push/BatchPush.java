@@ -7,6 +7,7 @@ import io.novakms.message.RecordData;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.quorum.IncarnationView;
@@ -111,14 +112,7 @@ final class BatchPush implements PushWindow.Push {
     try {
       CompletableFuture.supplyAsync(this::readFeed, tools.context().scheduler())
           .thenCompose(this::send)
-          .whenComplete(
-              (ack, failure) -> {
-                if (failure == null) {
-                  result.complete(ack);
-                } else {
-                  result.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((ack, failure) -> Failures.pass(result, ack, failure));
     } catch (RejectedExecutionException e) {
       // Not on this thread: the next push begins where this one ends, and may have none, either.
       tools.context().scheduler().after(Duration.ZERO, () -> result.completeExceptionally(e));

@@ -10,6 +10,7 @@ import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
 import io.novakms.quorum.Quorum;
 import io.novakms.store.DataRecord;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,9 +38,9 @@ final class PendingWrite {
   private final boolean heeds;
   private final Quorum quorum;
   private final CatchUp node;
-  private final Map<Wallet, Ack> acks = new HashMap<>();
+  private final Map<Wallet, Ack> latest = new HashMap<>();
   private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
-  private final WriteOrder order = new WriteOrder();
+  private final List<Ack> received = new ArrayList<>();
   private volatile boolean ignoresObjections;
   private DataRecord written;
   private boolean mayRestamp;
@@ -50,13 +51,19 @@ final class PendingWrite {
   private int needed;
 
   /**
-   * The latest record of the key that a peer acknowledged.
+   * A record of the key that a peer acknowledged.
    *
    * @param counter this node's counter in it
    * @param memory in which memory of the peer, as its replicator counts them
    * @param claimedMs until which time the peer counts no write of the key
+   * @param predecessor what the peer held before it merged the record
    */
-  private record Ack(long counter, int memory, IncarnationView view, long claimedMs) {}
+  private record Ack(
+      long counter,
+      int memory,
+      IncarnationView view,
+      long claimedMs,
+      Optional<Predecessor> predecessor) {}
 
   /** A write in the present incarnation; see {@link DeltaPush#expect} for {@code heeds}. */
   PendingWrite(CatchUp node, WriteConcern concern, boolean heeds) {
@@ -82,7 +89,7 @@ final class PendingWrite {
 
   /** Ends the wait as claimed if a member that has the write does not count. */
   void endClaimed() {
-    if (isStored && (mayRestamp || acks.values().stream().anyMatch(this::isClaimed))) {
+    if (isStored && (mayRestamp || latest.values().stream().anyMatch(this::isClaimed))) {
       result.complete(new WriteResult.Claimed());
     }
   }
@@ -103,12 +110,12 @@ final class PendingWrite {
       IncarnationView view,
       long claimedMs,
       Optional<Predecessor> predecessor) {
-    Ack ack = new Ack(record.version().counter(self), memory, view, claimedMs);
-    Ack former = acks.get(view.member());
+    Ack ack = new Ack(record.version().counter(self), memory, view, claimedMs, predecessor);
+    Ack former = latest.get(view.member());
     if (former == null || former.memory() != memory || former.counter() <= ack.counter()) {
-      acks.put(view.member(), ack);
+      latest.put(view.member(), ack);
     }
-    order.add(view.member(), ack.counter(), predecessor);
+    received.add(ack);
   }
 
   /** Declares that the write's time is later than that of all writes acknowledged before it. */
@@ -121,12 +128,30 @@ final class PendingWrite {
     return new Objections(
         all.values().stream().mapToLong(held -> held.atMs() + 1).max().orElse(0),
         all.keySet().stream()
-            .filter(member -> all.get(member).shownMs() < atMs && !isClaimed(acks.get(member)))
+            .filter(member -> all.get(member).shownMs() < atMs && !isClaimed(latest.get(member)))
             .collect(Collectors.toSet()));
   }
 
+  /**
+   * Returns the members that held a later record before the write reached them. That record may
+   * have been acknowledged before the write began, stamped by a clock that is ahead. A member's
+   * first acknowledgement that covers the write decides, since records that reach it afterwards are
+   * concurrent with the write.
+   */
   private Map<Wallet, Predecessor> objectors() {
-    return heeds && !ignoresObjections ? order.objections(written, counter) : Map.of();
+    if (!heeds || ignoresObjections) {
+      return Map.of();
+    }
+    Set<Wallet> decided = new HashSet<>();
+    Map<Wallet, Predecessor> objectors = new HashMap<>();
+    for (Ack ack : received) {
+      Wallet member = ack.view().member();
+      if (ack.counter() >= counter && decided.add(member)) {
+        Optional<Predecessor> later = ack.predecessor().filter(held -> held.objectsTo(written));
+        later.ifPresent(held -> objectors.put(member, held));
+      }
+    }
+    return objectors;
   }
 
   /**
@@ -164,7 +189,7 @@ final class PendingWrite {
       return;
     }
     List<IncarnationView> held =
-        acks.values().stream()
+        latest.values().stream()
             .filter(ack -> ack.counter() >= counter && !isClaimed(ack))
             .filter(ack -> ack.memory() == memories.applyAsInt(ack.view().member()))
             .map(Ack::view)
