@@ -9,6 +9,7 @@ import java.security.Provider;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.KeyAgreement;
 import javax.crypto.Mac;
@@ -70,12 +71,6 @@ public final class CryptoProviders {
    */
   public static CryptoProviders quickToLoad() {
     return QuickToLoad.INSTANCE;
-  }
-
-  /** Bouncy Castle for everything. */
-  public static CryptoProviders portable() {
-    return new CryptoProviders(
-        Optional.of(new BouncyCastleProvider()), new BouncyCastleSecp256k1(), new SecureRandom());
   }
 
   /**
@@ -161,11 +156,13 @@ public final class CryptoProviders {
   }
 
   private <T> T instance(String algorithm, OfJdk<T> ofJdk, OfProvider<T> ofProvider) {
-    return required(
-        () ->
-            provider.isPresent()
-                ? ofProvider.get(algorithm, provider.get())
-                : ofJdk.get(algorithm));
+    try {
+      return provider.isPresent()
+          ? ofProvider.get(algorithm, provider.get())
+          : ofJdk.get(algorithm);
+    } catch (GeneralSecurityException | RuntimeException e) {
+      throw new IllegalStateException("the crypto provider lacks an algorithm of the protocol", e);
+    }
   }
 
   private interface OfJdk<T> {
@@ -176,15 +173,7 @@ public final class CryptoProviders {
     T get(String algorithm, Provider provider) throws GeneralSecurityException;
   }
 
-  private static <T> T required(Callable<T> instance) {
-    try {
-      return instance.call();
-    } catch (Exception e) {
-      throw new IllegalStateException("the crypto provider lacks an algorithm of the protocol", e);
-    }
-  }
-
-  private static <T> T firstThatLoads(String what, Callable<T> nativeOne, Callable<T> portableOne) {
+  private static <T> T firstThatLoads(String what, Callable<T> nativeOne, Supplier<T> portableOne) {
     try {
       return nativeOne.call();
     } catch (Exception | LinkageError e) {
@@ -194,19 +183,16 @@ public final class CryptoProviders {
               + "slower.",
           what,
           e.toString());
-      return required(portableOne);
+      return portableOne.get();
     }
   }
 
-  private static CryptoProviders withJdk() {
-    return new CryptoProviders(
-        Optional.empty(),
-        firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
-        new SecureRandom());
-  }
-
   private static final class QuickToLoad {
-    static final CryptoProviders INSTANCE = withJdk();
+    static final CryptoProviders INSTANCE =
+        new CryptoProviders(
+            Optional.empty(),
+            firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
+            new SecureRandom());
   }
 
   /** Loaded on first use, once: a library can be loaded once by one class loader. */

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Times file operations, and knows those that hang, are slow or have failed. Thread-safe. */
@@ -28,23 +26,11 @@ final class DiskMonitor {
   private final AtomicReference<Failure> lastFailure = new AtomicReference<>();
 
   // Guarded by the lock of this object. Both are in the order of their start.
-  private final Set<Operation> running = new LinkedHashSet<>();
+  private final Deque<Operation> running = new ArrayDeque<>();
   private final Deque<SlowSync> slowSyncs = new ArrayDeque<>();
 
-  /** Compared by identity, because two running operations can have equal fields. */
-  private static final class Operation {
-    private final DiskOperation kind;
-    private final String file;
-    private final long start;
-    private final Duration limit;
-
-    Operation(DiskOperation kind, String file, long start, Duration limit) {
-      this.kind = kind;
-      this.file = file;
-      this.start = start;
-      this.limit = limit;
-    }
-  }
+  /** Two running operations may be equal, and it then does not matter which of them ends. */
+  private record Operation(DiskOperation kind, String file, long start, Duration limit) {}
 
   private record SlowSync(String file, long end, long nanos) {}
 
@@ -87,9 +73,9 @@ final class DiskMonitor {
   private synchronized long end(Operation operation) {
     running.remove(operation);
     long now = ticker.nanos();
-    long nanos = now - operation.start;
-    if (operation.kind == DiskOperation.SYNC && nanos > SLOW_SYNC.toNanos()) {
-      slowSyncs.addLast(new SlowSync(operation.file, now, nanos));
+    long nanos = now - operation.start();
+    if (operation.kind() == DiskOperation.SYNC && nanos > SLOW_SYNC.toNanos()) {
+      slowSyncs.addLast(new SlowSync(operation.file(), now, nanos));
       if (slowSyncs.size() > MIN_SLOW_SYNCS) {
         slowSyncs.removeFirst();
       }
@@ -100,8 +86,9 @@ final class DiskMonitor {
   /** Describes the oldest running operation that has exceeded its time limit. */
   synchronized Optional<String> stall() {
     for (Operation operation : running) {
-      if (ticker.nanos() - operation.start >= operation.limit.toNanos()) {
-        return Optional.of(operation.kind.on(operation.file) + NodeFiles.tooLong(operation.limit));
+      if (ticker.nanos() - operation.start() >= operation.limit().toNanos()) {
+        return Optional.of(
+            operation.kind().on(operation.file()) + NodeFiles.tooLong(operation.limit()));
       }
     }
     return Optional.empty();

@@ -1,9 +1,9 @@
 package io.novakms.disk;
 
-import java.util.Locale;
+import io.novakms.model.Word;
 
 /** The condition of a node's disk. */
-public enum DiskState {
+public enum DiskState implements Word {
   /** Nothing is known to be wrong. */
   WORKING,
   /** Several recent syncs were slow. */
@@ -15,10 +15,5 @@ public enum DiskState {
   /** The journal takes no records, because an operation has failed. */
   FAILED,
   /** A file of the journal differs from what was written. */
-  DAMAGED;
-
-  /** Returns the name that probes and metrics show. */
-  public String code() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+  DAMAGED
 }

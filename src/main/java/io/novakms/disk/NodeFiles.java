@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -161,7 +159,7 @@ public final class NodeFiles {
       LOG.log(
           now.state() == DiskState.WORKING ? Level.INFO : Level.WARNING,
           "the state of the disk is now {0}{1}",
-          now.state().code(),
+          now.state().word(),
           now.cause().map(cause -> ": " + cause).orElse(""));
     }
   }
@@ -225,15 +223,11 @@ public final class NodeFiles {
   /** Returns whether {@code task} has ended, successfully or not. An interrupt ends the wait. */
   boolean endsWithin(Duration time, CompletableFuture<?> task) {
     try {
-      if (!task.isDone()) {
-        scheduler.await(task.handle((result, failure) -> null), time);
-      }
+      return task.isDone() || scheduler.succeedsWithin(task.handle((_, _) -> null), time);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      return false;
+      return task.isDone();
     }
-    return task.isDone();
   }
 
   void awaitEnd(CompletableFuture<?> task) throws IOException {

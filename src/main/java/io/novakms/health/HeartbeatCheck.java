@@ -37,7 +37,7 @@ public class HeartbeatCheck implements HealthCheck {
     DiskStatus disk = node.journal().disk();
     return HealthCheckResponse.named("heartbeat")
         .status(heartbeat.alive() || disk.isStalled())
-        .withData("disk", disk.state().code())
+        .withData("disk", disk.state().word())
         .build();
   }
 }

@@ -36,7 +36,7 @@ public class WritesCheck implements HealthCheck {
     return HealthCheckResponse.named("writes")
         .status(!node.leavesWritesToOthers())
         .withData("journal", journal.state().name().toLowerCase(Locale.ROOT))
-        .withData("disk", journal.disk().state().code())
+        .withData("disk", journal.disk().state().word())
         .build();
   }
 }

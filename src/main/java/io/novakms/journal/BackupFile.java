@@ -7,9 +7,9 @@ import io.novakms.journal.SegmentHeader.Purpose;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.store.Change;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -24,8 +24,7 @@ final class BackupFile implements Closeable {
   private final DiskFile file;
   private final FrameCodec codec;
   private final Optional<BackupLabel> label;
-  private byte[] buffer = new byte[BUFFER_BYTES];
-  private int buffered;
+  private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private long written;
 
   private BackupFile(String name, DiskFile file, SegmentHeader header, JournalKey key) {
@@ -135,21 +134,16 @@ final class BackupFile implements Closeable {
   }
 
   private void frame(FrameKind kind, byte[] plaintext) throws IOException {
-    int size = Frame.sizeOf(plaintext.length);
-    if (buffered + size > buffer.length) {
+    if (buffer.size() + Frame.sizeOf(plaintext.length) > BUFFER_BYTES) {
       flush();
-      buffer = size > buffer.length ? new byte[size] : buffer;
     }
-    long offset = written + buffered;
-    codec.write(kind, offset, offset, plaintext, buffer, buffered);
-    buffered += size;
+    buffer.writeBytes(codec.single(kind, written + buffer.size(), plaintext));
   }
 
   private void flush() throws IOException {
-    file.write(written, buffer, 0, buffered);
-    written += buffered;
-    Arrays.fill(buffer, 0, buffered, (byte) 0);
-    buffered = 0;
+    file.write(written, buffer.toByteArray(), 0, buffer.size());
+    written += buffer.size();
+    buffer.reset();
   }
 
   @Override

@@ -24,9 +24,8 @@ import java.util.Map;
 final class DamagedJournals {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
 
-  private final JournalSetup setup;
+  private final JournalParts parts;
   private final SegmentFiles own;
-  private final Succession succession;
 
   /** Oldest first, as {@link InheritedJournals} reads them. */
   private final List<JournalRemains> all = new ArrayList<>();
@@ -36,19 +35,18 @@ final class DamagedJournals {
 
   /** Surveys the journals of this wallet and of former ones. */
   DamagedJournals(JournalParts parts, MasterSecret secret) throws IOException {
-    this.setup = parts.setup();
+    this.parts = parts;
     this.own = parts.files(secret);
-    this.succession = parts.succession();
-    FormerFiles.requireRoom(setup.disk());
+    FormerFiles.requireRoom(parts.setup().disk());
     long caughtUp = 0;
     for (List<String> names : own.namesByWallet()) {
-      JournalRemains remains = new JournalRemains(setup, own, names);
+      JournalRemains remains = new JournalRemains(parts.setup(), own, names);
       caughtUp = Math.max(caughtUp, remains.caughtUpIncarnation());
       all.add(remains);
     }
     all.sort(Comparator.comparing(this::isOwn).thenComparingLong(JournalRemains::latestMs));
     for (JournalRemains one : all) {
-      if (isOwn(one) || !mark(one).exists() && !one.isSuperseded(caughtUp, succession)) {
+      if (isOwn(one) || !mark(one).exists() && !one.isSuperseded(caughtUp, parts.wasLastUser())) {
         needed.add(one);
       }
     }
@@ -89,7 +87,7 @@ final class DamagedJournals {
     long last = all.stream().mapToLong(JournalRemains::lastIncarnation).max().orElse(0);
     long number = own.numbers().isEmpty() ? 1 : own.numbers().last() + 1;
     try (JournalCopy copy = new JournalCopy(own, number)) {
-      long nowMs = setup.clock().millis();
+      long nowMs = parts.setup().clock().millis();
       copy.addIncarnation(
           new IncarnationMark(
               Math.max(nowMs, last + 1),
@@ -114,12 +112,12 @@ final class DamagedJournals {
       mark(remains).write();
     }
     List<JournalRemains> unused = all.stream().filter(one -> !isOfOtherMember(one)).toList();
-    long atMs = setup.clock().millis();
+    long atMs = parts.setup().clock().millis();
     List<String> names = new ArrayList<>();
     for (JournalRemains remains : unused) {
-      FormerFiles.markDamaged(setup.disk(), atMs);
+      FormerFiles.markDamaged(parts.setup().disk(), atMs);
       for (String name : remains.names()) {
-        names.add(FormerFiles.rename(setup.disk(), name, atMs));
+        names.add(FormerFiles.rename(parts.setup().disk(), name, atMs));
       }
       own.sync();
       if (!isOwn(remains)) {
@@ -130,11 +128,11 @@ final class DamagedJournals {
   }
 
   private ReplacedMark mark(JournalRemains remains) {
-    return new ReplacedMark(setup.disk(), remains.names().get(0));
+    return new ReplacedMark(parts.setup().disk(), remains.names().get(0));
   }
 
   private boolean isOfOtherMember(JournalRemains remains) {
-    return !isOwn(remains) && remains.wallet().filter(succession.isMember()).isPresent();
+    return !isOwn(remains) && remains.wallet().filter(parts::isMember).isPresent();
   }
 
   private boolean isOwn(JournalRemains remains) {

@@ -40,10 +40,10 @@ record FrameCodec(String file, long number, FileCipher cipher) {
     head.putInt(0, crc(offset, target, at, Frame.sizeOfSealed(length)));
   }
 
-  /** A file's bytes from {@code offset} on that say nothing but {@code kind}. */
-  byte[] mark(FrameKind kind, long offset) {
-    byte[] bytes = new byte[Frame.MARK_BYTES];
-    write(kind, offset, offset, new byte[0], bytes, 0);
+  /** Returns the bytes of a frame at {@code offset} that is a batch of its own. */
+  byte[] single(FrameKind kind, long offset, byte[] plaintext) {
+    byte[] bytes = new byte[Frame.sizeOf(plaintext.length)];
+    write(kind, offset, offset, plaintext, bytes, 0);
     return bytes;
   }
 

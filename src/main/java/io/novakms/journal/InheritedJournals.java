@@ -52,8 +52,7 @@ final class InheritedJournals {
       Comparator.comparingLong(SegmentHistory::latestMs)
           .thenComparing(one -> one.incarnation().map(IncarnationMark::incarnation).orElse(0L));
 
-  private final JournalSetup setup;
-  private final Succession succession;
+  private final JournalParts parts;
   private final List<Inherited> all = new ArrayList<>();
 
   /** The damaged journals that a later one has replaced, and their {@link Inherited#absences}. */
@@ -88,8 +87,7 @@ final class InheritedJournals {
 
   /** None is read, and all stay where they are. */
   InheritedJournals(JournalParts parts) {
-    this.setup = parts.setup();
-    this.succession = parts.succession();
+    this.parts = parts;
   }
 
   /**
@@ -124,7 +122,7 @@ final class InheritedJournals {
           long atMs = parts.setup().clock().millis();
           List<String> names = new ArrayList<>(own.setAside(atMs));
           for (SegmentFiles files : own.ofOtherWallets()) {
-            if (!parts.succession().isMember().test(files.wallet())) {
+            if (!parts.isMember(files.wallet())) {
               names.addAll(setAside(files, atMs));
             }
           }
@@ -172,7 +170,7 @@ final class InheritedJournals {
         .filter(left -> left.isRead && !left.isUndated())
         .sorted(Comparator.comparing(left -> left.history, BY_AGE.reversed()))
         .takeWhile(left -> left.history.gap().isEmpty())
-        .filter(left -> !isAnyUndated || succession.wasLastUser().test(left.files.wallet()))
+        .filter(left -> !isAnyUndated || parts.wasLastUser().test(left.files.wallet()))
         .map(left -> left.history);
   }
 
@@ -211,7 +209,8 @@ final class InheritedJournals {
             .max()
             .orElseThrow();
     List<String> names = files.numbers().stream().map(files::name).toList();
-    if (!new JournalRemains(setup, files, names).isSuperseded(caughtUp, succession)) {
+    if (!new JournalRemains(parts.setup(), files, names)
+        .isSuperseded(caughtUp, parts.wasLastUser())) {
       throw damage;
     }
     markReplaced(files);
@@ -223,7 +222,7 @@ final class InheritedJournals {
    * first start, however, the member may be its predecessor, whose record is not yet removed.
    */
   private boolean mayBeNeighbour(Wallet wallet) {
-    return hasStartedHere && succession.isMember().test(wallet);
+    return hasStartedHere && parts.isMember(wallet);
   }
 
   private void requireNeighbour(Wallet wallet, IOException failure) throws IOException {
@@ -299,8 +298,8 @@ final class InheritedJournals {
 
   /** Whether members may have forgotten deletions that it never received. */
   private boolean isOld(SegmentHistory one) {
-    long most = succession.retention().toMillis() / MARGIN * (MARGIN - 1);
-    return setup.clock().millis() - one.latestMs() > most;
+    long most = parts.store().limits().tombstoneRetention().toMillis() / MARGIN * (MARGIN - 1);
+    return parts.setup().clock().millis() - one.latestMs() > most;
   }
 
   /**
@@ -311,13 +310,13 @@ final class InheritedJournals {
    */
   void tidy(RecordsUnderSecret held) {
     for (Inherited left : List.copyOf(all)) {
-      boolean isGone = !succession.isMember().test(left.files.wallet());
+      boolean isGone = !parts.isMember(left.files.wallet());
       left.absences = isGone ? left.absences + 1 : 0;
       if (left.absences >= GONE) {
         end(left, held);
       }
     }
-    superseded.replaceAll((files, n) -> succession.isMember().test(files.wallet()) ? 0 : n + 1);
+    superseded.replaceAll((files, n) -> parts.isMember(files.wallet()) ? 0 : n + 1);
     for (SegmentFiles files : List.copyOf(superseded.keySet())) {
       if (superseded.get(files) >= GONE) {
         setAsideDamaged(files);
@@ -327,7 +326,7 @@ final class InheritedJournals {
 
   private void setAsideDamaged(SegmentFiles files) {
     try {
-      List<String> names = setAside(files, setup.clock().millis());
+      List<String> names = setAside(files, parts.setup().clock().millis());
       superseded.remove(files);
       LOG.log(Level.WARNING, "set aside a damaged journal that a later one replaced: {0}", names);
     } catch (IOException e) {
@@ -350,7 +349,7 @@ final class InheritedJournals {
         left.files.deleteAll();
         LOG.log(Level.INFO, "deleted the journal of {0}: its records are in this node''s", wallet);
       } else {
-        List<String> names = setAside(left.files, setup.clock().millis());
+        List<String> names = setAside(left.files, parts.setup().clock().millis());
         LOG.log(
             Level.WARNING,
             "set aside an old journal of {0}, which a later one replaced, and which has records"

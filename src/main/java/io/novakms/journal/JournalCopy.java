@@ -77,10 +77,7 @@ final class JournalCopy implements Closeable {
   }
 
   private void add(FrameKind kind, byte[] plaintext) throws IOException {
-    byte[] frame = new byte[Frame.sizeOf(plaintext.length)];
-    long offset = written + chunk.size();
-    segment.codec().write(kind, offset, offset, plaintext, frame, 0);
-    chunk.writeBytes(frame);
+    chunk.writeBytes(segment.codec().single(kind, written + chunk.size(), plaintext));
     if (chunk.size() >= CHUNK_BYTES) {
       flush();
     }

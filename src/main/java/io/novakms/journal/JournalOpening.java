@@ -328,7 +328,7 @@ final class JournalOpening {
     try {
       replay.requireComplete();
       inheritDamage(read);
-      new UnwrittenRecords(store, read, parts.scheduler()).write();
+      new UnwrittenRecords(store, read, parts.scheduler()).write(store.notReplayed());
       return read;
     } catch (RuntimeException e) {
       read.close();

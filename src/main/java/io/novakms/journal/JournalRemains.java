@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The intact frames of one wallet's journal, which may be damaged anywhere. Every frame is
@@ -86,11 +87,11 @@ final class JournalRemains {
    *
    * @param caughtUpSince the latest incarnation that has caught up in any journal of the directory
    */
-  boolean isSuperseded(long caughtUpSince, Succession succession) {
+  boolean isSuperseded(long caughtUpSince, Predicate<Wallet> wasLastUser) {
     // Records do not date a journal, because they may be copies of older ones.
     return lastIncarnation > 0
         && caughtUpSince > Math.max(latestMs, lastIncarnation)
-        && wallet.filter(succession.wasLastUser()).isEmpty();
+        && wallet.filter(wasLastUser).isEmpty();
   }
 
   /** Returns whether the completion mark of a rotation is intact. */

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Replaces the failed, damaged or removed journal of a running node with a {@link JournalCopy} of
@@ -112,10 +110,7 @@ final class JournalReplacement {
   /** The former journal must be idle, or it could create a segment over the copy. */
   private boolean awaitClosed() {
     try {
-      parts.scheduler().await(closed, CLOSING_TIME);
-      return true;
-    } catch (ExecutionException | TimeoutException e) {
-      return false;
+      return parts.scheduler().succeedsWithin(closed, CLOSING_TIME);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -63,9 +64,19 @@ public final class NodeJournal {
   private final JournalMaintenance maintenance;
   private volatile JournalListener listener = JournalListener.NONE;
 
-  // Both are replaced only under the lock of this object.
+  // These are replaced only under the lock of this object.
   private volatile JournalState state = new JournalState.Unopened();
-  private volatile JournalHistory history = JournalHistory.NONE;
+  private volatile Optional<JournalPosition> base = Optional.empty();
+  private volatile Wallet lastUser;
+
+  /** The secret whose journals the next opening sets aside, or null. */
+  private SecretHash aside;
+
+  /** The secret under which an operator has allowed reading older journals, or null. */
+  private SecretHash olderAllowed;
+
+  /** The epoch of a store that holds everything in the older journals, or null. */
+  private volatile UUID completeEpoch;
 
   /**
    * A journal that is not open yet.
@@ -86,12 +97,8 @@ public final class NodeJournal {
       Scheduler scheduler,
       Runnable opened) {
     this.setup = setup;
-    Succession succession =
-        new Succession(
-            incarnations::isOtherMember,
-            wallet -> history.lastUser().filter(wallet::equals).isPresent(),
-            store.limits().tombstoneRetention());
-    this.parts = new JournalParts(setup, self, succession, store, log, incarnations, scheduler);
+    Predicate<Wallet> wasLastUser = wallet -> wallet.equals(lastUser);
+    this.parts = new JournalParts(setup, self, wasLastUser, store, log, incarnations, scheduler);
     this.store = store;
     this.log = log;
     this.incarnations = incarnations;
@@ -115,12 +122,12 @@ public final class NodeJournal {
    * other wallet's journal is later. Must be called before the journal is read.
    */
   public synchronized void wasLastUsedBy(Wallet wallet) {
-    history = history.lastUsedBy(wallet);
+    lastUser = wallet;
   }
 
   /** Returns how far the journal reached that this process found at its start, if it found one. */
   public Optional<JournalPosition> base() {
-    return history.base();
+    return base;
   }
 
   /** Returns how far the journal in use reaches on the disk; empty while none is in use. */
@@ -194,7 +201,7 @@ public final class NodeJournal {
    * begins a new one.
    */
   public synchronized void setAside(SecretHash secret) {
-    history = history.settingAside(Optional.of(secret));
+    aside = secret;
     state = state.outdated(Optional.empty());
   }
 
@@ -209,10 +216,10 @@ public final class NodeJournal {
       throw new KmsException(
           Kind.CONFLICT,
           "this node has no unread journal of an older generation; its journal's state is '"
-              + rewriteState().code()
+              + rewriteState().word()
               + "'. Nothing was changed");
     }
-    history = history.allowingOlder(state.latest().map(JournalOpening::hash));
+    olderAllowed = state.latest().map(JournalOpening::hash).orElse(null);
     state = state.outdated(Optional.empty());
   }
 
@@ -427,7 +434,7 @@ public final class NodeJournal {
         state instanceof Outdated due
             ? due.remedy().filter(any -> former.orElseThrow().hash().equals(secret.hash()))
             : Optional.empty();
-    JournalOpening next = new JournalOpening(secret, history.mode(secret), remedy, parts, opened);
+    JournalOpening next = new JournalOpening(secret, mode(secret), remedy, parts, opened);
     boolean isHandedOver = former.isPresent() && handOver(former.get(), secret);
     state = new Reading(next);
     former
@@ -435,6 +442,14 @@ public final class NodeJournal {
         .orElseGet(() -> CompletableFuture.completedFuture(false))
         .thenAcceptAsync(isClosed -> open(next, isHandedOver && isClosed), setup.executor());
     return next;
+  }
+
+  /** Returns what the next opening under {@code secret} does with the files. */
+  private Mode mode(MasterSecret secret) {
+    if (aside != null && secret.continues(aside)) {
+      return Mode.AFRESH;
+    }
+    return secret.hash().equals(olderAllowed) ? Mode.READ_OLDER : Mode.READ;
   }
 
   /** Returns whether this is a rotation, and the store holds everything that was ever journaled. */
@@ -448,7 +463,7 @@ public final class NodeJournal {
     if (used.isEmpty()) {
       return false;
     }
-    history = history.completeIn(epoch);
+    completeEpoch = epoch;
     try {
       used.get().claims().end();
       incarnations.leave(used.get()::append);
@@ -465,7 +480,8 @@ public final class NodeJournal {
         FormerFiles.setAside(parts, opening.secret());
         forgetAside(opening);
       }
-      Memory memory = history.memory(store.feed().epoch(), isDurable);
+      Memory complete = isDurable ? Memory.DURABLE : Memory.COMPLETE;
+      Memory memory = store.feed().epoch().equals(completeEpoch) ? complete : Memory.PARTIAL;
       Journal journal = opening.read(memory);
       if (opening.mode() != Mode.AFRESH) {
         noteBase(journal);
@@ -486,7 +502,7 @@ public final class NodeJournal {
   }
 
   private synchronized void noteBase(Journal journal) {
-    history = history.found(journal.loadedPosition());
+    base = base.or(journal::loadedPosition);
   }
 
   private void reportOrClose(Journal journal, JournalOpening opening) {
@@ -510,7 +526,7 @@ public final class NodeJournal {
 
   private synchronized void forgetAside(JournalOpening done) {
     if (state.latest().equals(Optional.of(done))) {
-      history = history.settingAside(Optional.empty());
+      aside = null;
     }
   }
 
@@ -532,10 +548,10 @@ public final class NodeJournal {
     UUID epoch = store.feed().epoch();
     state = new InUse(opening, epoch, Optional.empty());
     if (opening.mode() == Mode.READ_OLDER) {
-      history = history.allowingOlder(Optional.empty());
+      olderAllowed = null;
     }
     // Before any record of this incarnation, so that none is there without it.
-    if (history.isComplete(epoch)) {
+    if (epoch.equals(completeEpoch)) {
       incarnations.keepIn(journal::append);
     } else {
       if (opening.isUnread(journal)) {

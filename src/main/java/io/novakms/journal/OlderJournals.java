@@ -127,8 +127,7 @@ final class OlderJournals {
       }
       absences = ofOtherWallets();
     }
-    absences.replaceAll(
-        (files, n) -> parts.succession().isMember().test(files.wallet()) ? 0 : n + 1);
+    absences.replaceAll((files, n) -> parts.isMember(files.wallet()) ? 0 : n + 1);
     for (SegmentFiles files : List.copyOf(absences.keySet())) {
       if (absences.get(files) >= InheritedJournals.GONE) {
         delete(files);

@@ -57,7 +57,7 @@ final class Segment implements Closeable {
   void mark(FrameKind kind, long offset) throws IOException {
     if (kind != marked || offset != markedAt) {
       // Kept for another try: ciphers refuse to seal with the same nonce twice.
-      mark = codec.mark(kind, offset);
+      mark = codec.single(kind, offset, new byte[0]);
       marked = kind;
       markedAt = offset;
     }

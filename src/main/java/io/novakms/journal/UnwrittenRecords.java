@@ -26,15 +26,10 @@ record UnwrittenRecords(RecordsUnderSecret store, Journal journal, Scheduler sch
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /**
-   * Writes them, and returns once they are on the disk.
+   * Writes those of {@code changes} that the store still holds, and waits until they are on disk.
    *
-   * @throws KmsException where the journal does not take all of them, or not in time
+   * @throws KmsException if the journal does not take all of them in time
    */
-  void write() {
-    write(store.notReplayed());
-  }
-
-  /** As {@link #write()}, for those of {@code changes} that the store still holds. */
   void write(List<Change> changes) {
     long pendingBytes = 0;
     for (Change change : changes) {
@@ -54,7 +49,7 @@ record UnwrittenRecords(RecordsUnderSecret store, Journal journal, Scheduler sch
     await(journal.durable());
   }
 
-  /** Waits for a result of the journal, and throws as {@link #write()} does. */
+  /** Waits for a result of the journal, and throws as {@link #write} does. */
   void await(CompletableFuture<Void> durable) {
     if (!endsWithin(LONGEST_WAIT, durable)) {
       throw tooSlow(null);

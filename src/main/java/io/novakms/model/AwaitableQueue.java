@@ -5,8 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A FIFO queue of elements from many threads, for one thread that waits for them.
@@ -55,13 +53,7 @@ public final class AwaitableQueue<T> {
       next = new CompletableFuture<>();
       arrival = next;
     }
-    try {
-      scheduler.await(next, time);
-    } catch (TimeoutException e) {
-      return poll();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("an arrival can't fail", e);
-    }
+    scheduler.succeedsWithin(next, time);
     return poll();
   }
 }

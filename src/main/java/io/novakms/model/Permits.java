@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A fixed number of permits, given out in the order in which they are asked for. Safe for use by
@@ -51,12 +49,7 @@ public final class Permits {
       waiting.add(permit);
     }
     try {
-      scheduler.await(permit, time);
-      return true;
-    } catch (TimeoutException e) {
-      return !withdraw(permit);
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a permit can't fail", e);
+      return scheduler.succeedsWithin(permit, time) || !withdraw(permit);
     } catch (InterruptedException e) {
       if (!withdraw(permit)) {
         release();

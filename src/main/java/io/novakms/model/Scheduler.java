@@ -39,6 +39,17 @@ public interface Scheduler extends Executor {
   <T> T await(CompletableFuture<T> future, Duration time)
       throws InterruptedException, ExecutionException, TimeoutException;
 
+  /** Waits like {@link #await}, and returns false if {@code future} fails or is too late. */
+  default boolean succeedsWithin(CompletableFuture<?> future, Duration time)
+      throws InterruptedException {
+    try {
+      await(future, time);
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return false;
+    }
+  }
+
   /**
    * Runs {@code task} on a worker thread once {@code delay} is over. Where the workers take no more
    * tasks by then, it is run all the same, so it must be short.

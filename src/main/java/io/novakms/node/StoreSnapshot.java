@@ -53,7 +53,7 @@ public record StoreSnapshot(
         totals.bytes(),
         totals.historyBytes(),
         store.limits().maxHistoryBytes(),
-        totals.mostBytes(),
+        store.limits().maxStoreBytes(),
         totals.formerSecrets(),
         totals.formerBytes(),
         store.feed().head(),

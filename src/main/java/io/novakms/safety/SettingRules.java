@@ -128,7 +128,7 @@ public final class SettingRules {
     if (concern.atLeast(WriteConcern.MAJORITY) != concern) {
       found.warn(
           "weak_write_concern",
-          "KMS_WRITE_CONCERN is " + concern.code() + ".",
+          "KMS_WRITE_CONCERN is " + concern.word() + ".",
           "The loss of a minority of the nodes can lose acknowledged writes.",
           "Set it to majority.");
     }

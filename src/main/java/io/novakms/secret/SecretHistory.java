@@ -117,7 +117,7 @@ public final class SecretHistory {
 
   /** Returns the first digits of the hash of a secret that the data directory shows. */
   Optional<String> traces() {
-    return Optional.of(directory.traces()).filter(all -> !all.isEmpty()).map(SecretTraces::example);
+    return directory.traces().example();
   }
 
   /** Returns why the data directory can't be read, while nothing else shows what was served. */

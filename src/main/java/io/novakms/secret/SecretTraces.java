@@ -5,6 +5,7 @@ import io.novakms.disk.FileLane;
 import io.novakms.model.SecretHash;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,12 +63,8 @@ public record SecretTraces(List<String> prefixes) {
     return secret.hashes().stream().anyMatch(this::include);
   }
 
-  boolean isEmpty() {
-    return prefixes.isEmpty();
-  }
-
-  /** Returns the beginning of one of the hashes, for messages. There must be one. */
-  String example() {
-    return "0x" + prefixes.get(0) + "...";
+  /** Returns the beginning of one of the hashes, for messages; empty if there is none. */
+  Optional<String> example() {
+    return prefixes.stream().findFirst().map(prefix -> "0x" + prefix + "...");
   }
 }

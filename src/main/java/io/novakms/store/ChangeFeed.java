@@ -167,44 +167,30 @@ public final class ChangeFeed {
     return count;
   }
 
-  /**
-   * All changes after {@code position}; as {@link #after(long, Predicate, BatchLimit)}, where
-   * nothing is left out.
-   */
+  /** As {@link #between}, for all records up to the end of the feed. */
   public ChangeBatch after(long position, BatchLimit limit) {
-    return after(position, origin -> false, limit);
+    return after(position, RecordScope.ALL, limit);
+  }
+
+  /** As {@link #between}, for the records in {@code scope} up to the end of the feed. */
+  public ChangeBatch after(long position, RecordScope scope, BatchLimit limit) {
+    return between(position, Long.MAX_VALUE, _ -> false, scope, _ -> true, limit);
   }
 
   /**
-   * The changes after {@code position}. It changes nothing: until the reader moves on, it gets them
-   * again.
+   * Returns the changes after {@code position} that are in {@code scope}. It changes nothing: until
+   * the reader moves on, it gets them again. The batch has no {@code more} once it has reached
+   * {@code last}.
    *
    * <p>Records that came from a peer of {@code leaveOut}, and were stored as they came, are left
-   * out: above all those that the very peer sent that the changes are for. That is right only while
-   * that peer still has them: a reader that starts over because the peer restarted must read up to
-   * the {@link #head} of that moment without it.
+   * out. That is right only while that peer still has them: a reader that starts over because the
+   * peer restarted must read up to the {@link #head} of that moment without it. A ledger is never
+   * left out in this way, because it may have replaced a charge that waits for acknowledgements.
    *
-   * @param position {@link #START}, or a position that a former batch of this epoch ended at
-   * @param leaveOut says of the peer that a record came from whether to leave it out
-   * @throws IllegalArgumentException where {@code position} is negative or was never given out here
-   */
-  public ChangeBatch after(long position, Predicate<Wallet> leaveOut, BatchLimit limit) {
-    return after(position, leaveOut, RecordScope.ALL, limit);
-  }
-
-  /** As {@link #between}, for all records up to the end of the feed. */
-  public ChangeBatch after(
-      long position, Predicate<Wallet> leaveOut, RecordScope scope, BatchLimit limit) {
-    return between(position, Long.MAX_VALUE, leaveOut, scope, record -> true, limit);
-  }
-
-  /**
-   * As above, for a part of the feed, and a reader that gets only the records in {@code scope}. A
-   * ledger that came from a peer is not left out, because it may have replaced a charge that waits
-   * for acknowledgements. The batch has no {@code more} once it has reached {@code last}.
-   *
+   * @param position {@link #START}, or the position of an earlier batch of this epoch
    * @param last the position of the last change to read
    * @param isWanted selects among the records that are not left out
+   * @throws IllegalArgumentException if {@code position} is negative or was never given out here
    */
   public ChangeBatch between(
       long position,

@@ -37,7 +37,7 @@ public final class KeyText {
     if (key == null) {
       throw new IllegalArgumentException("'key' is missing");
     }
-    if (!isWhole(key)) {
+    if (key.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
       throw new IllegalArgumentException(
           "'key' contains an unpaired surrogate, which is not valid Unicode");
     }
@@ -51,19 +51,6 @@ public final class KeyText {
     int utf8 = utf8Bytes(text);
     boolean wide = utf8 > text.length() && text.chars().anyMatch(c -> c > 0xff);
     return wide ? Math.max(utf8, 2 * text.length()) : utf8;
-  }
-
-  private static boolean isWhole(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (Character.isSurrogate(c)) {
-        i++;
-        if (i == text.length() || !Character.isSurrogatePair(c, text.charAt(i))) {
-          return false;
-        }
-      }
-    }
-    return true;
   }
 
   /** The length of well-formed {@code text} in UTF-8, without encoding it. */

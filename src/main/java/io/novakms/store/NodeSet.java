@@ -1,8 +1,10 @@
 package io.novakms.store;
 
 import io.novakms.model.Wallet;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * The wallets that a vector clock has entries for: sorted, without duplicates, immutable. Millions
@@ -16,7 +18,7 @@ final class NodeSet {
   private final int hash;
 
   /** All wallets one after the other; made when first asked for, and the same whoever makes it. */
-  private byte[] bytes;
+  private volatile byte[] bytes;
 
   private NodeSet(Wallet[] sorted) {
     wallets = sorted;
@@ -44,15 +46,6 @@ final class NodeSet {
     return Arrays.binarySearch(wallets, wallet);
   }
 
-  /** This set and {@code wallet}, which goes to {@code index}. */
-  NodeSet with(int index, Wallet wallet) {
-    Wallet[] more = new Wallet[wallets.length + 1];
-    System.arraycopy(wallets, 0, more, 0, index);
-    more[index] = wallet;
-    System.arraycopy(wallets, index, more, index + 1, wallets.length - index);
-    return new NodeSet(more);
-  }
-
   /** The bytes of all wallets, in order; not to be changed. */
   byte[] bytes() {
     byte[] all = bytes;
@@ -68,16 +61,13 @@ final class NodeSet {
 
   /** All wallets of both sets. */
   NodeSet union(NodeSet other) {
-    Wallet[] all = Arrays.copyOf(wallets, wallets.length + other.wallets.length);
-    int size = wallets.length;
+    List<Wallet> all = new ArrayList<>(Arrays.asList(wallets));
     for (Wallet wallet : other.wallets) {
       if (indexOf(wallet) < 0) {
-        all[size++] = wallet;
+        all.add(wallet);
       }
     }
-    Wallet[] sorted = Arrays.copyOf(all, size);
-    Arrays.sort(sorted);
-    return new NodeSet(sorted);
+    return all.size() == size() ? this : of(all);
   }
 
   /** An equal set whose wallets are the shared instances of {@code pool}. */

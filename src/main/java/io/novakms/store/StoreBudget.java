@@ -88,11 +88,6 @@ final class StoreBudget {
     return history;
   }
 
-  /** Returns the size of the main part. */
-  long most() {
-    return limits.maxStoreBytes();
-  }
-
   private void require(BooleanSupplier fits) {
     while (!fits.getAsBoolean()) {
       long freed = former.dropOldest(clock.millis());

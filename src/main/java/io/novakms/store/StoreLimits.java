@@ -36,17 +36,6 @@ public record StoreLimits(
     exceptions = Map.copyOf(exceptions);
   }
 
-  /** Creates limits with the same quota for all apps, and no memory beyond the store's. */
-  public StoreLimits(long maxAppBytes, long maxStoreBytes, Duration tombstoneRetention) {
-    this(maxAppBytes, maxStoreBytes, 0, 0, tombstoneRetention, Map.of());
-  }
-
-  /** Returns these limits with further memory for history and for records from other members. */
-  StoreLimits withRoom(long history, long reserve) {
-    return new StoreLimits(
-        maxAppBytes, maxStoreBytes, history, reserve, tombstoneRetention, exceptions);
-  }
-
   /** Returns these limits with other quotas, in bytes, for the apps in {@code quotas}. */
   public StoreLimits except(Map<AppId, Long> quotas) {
     return withQuotas(maxAppBytes, quotas);
@@ -88,7 +77,8 @@ public record StoreLimits(
   public static StoreLimits of(KmsConfig.Store config) {
     long store = config.maxStoreBytes();
     long history = config.maxHistoryBytes();
-    return new StoreLimits(config.maxAppBytes(), store, config.tombstoneRetention())
-        .withRoom(history, HeapShares.ofThisProcess().ofReserve(store, history));
+    long reserve = HeapShares.ofThisProcess().ofReserve(store, history);
+    return new StoreLimits(
+        config.maxAppBytes(), store, history, reserve, config.tombstoneRetention(), Map.of());
   }
 }

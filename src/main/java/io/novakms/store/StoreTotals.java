@@ -59,11 +59,6 @@ public final class StoreTotals {
     this.former = former;
   }
 
-  /** How many bytes all records may take, those of former master secrets included. */
-  public long mostBytes() {
-    return budget.most();
-  }
-
   /** How many former master secrets have records that are set aside. */
   public int formerSecrets() {
     return former.count();

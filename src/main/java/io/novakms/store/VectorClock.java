@@ -78,9 +78,7 @@ public final class VectorClock {
         });
     NodeSet nodes = NodeSet.of(positive);
     long[] counters = new long[nodes.size()];
-    for (int i = 0; i < counters.length; i++) {
-      counters[i] = entries.get(nodes.get(i));
-    }
+    Arrays.setAll(counters, i -> entries.get(nodes.get(i)));
     return cut(nodes, counters);
   }
 
@@ -112,19 +110,11 @@ public final class VectorClock {
    * time stamp is later.
    */
   public VectorClock raised(Wallet node, long atLeast) {
-    int index = nodes.indexOf(node);
-    if (index >= 0) {
-      long old = counters[index];
-      long[] raised = counters.clone();
-      raised[index] = Math.max(old + 1, atLeast);
-      return old == Long.MAX_VALUE ? this : new VectorClock(nodes, raised).trimmed(atLeast);
+    long old = counter(node);
+    if (old == Long.MAX_VALUE) {
+      return this;
     }
-    int at = -index - 1;
-    long[] raised = new long[counters.length + 1];
-    System.arraycopy(counters, 0, raised, 0, at);
-    raised[at] = Math.max(1, atLeast);
-    System.arraycopy(counters, at, raised, at + 1, counters.length - at);
-    return cut(nodes.with(at, node), raised).trimmed(atLeast);
+    return max(of(Map.of(node, Math.max(old + 1, atLeast)))).trimmed(atLeast);
   }
 
   /**
@@ -149,33 +139,27 @@ public final class VectorClock {
 
   /** How this clock compares with {@code other}. */
   public Order compareWith(VectorClock other) {
-    boolean less = false;
-    boolean more = false;
-    int mine = 0;
-    int theirs = 0;
-    while (mine < counters.length || theirs < other.counters.length) {
-      int side = side(mine, other, theirs);
-      long left = side <= 0 ? counters[mine++] : 0;
-      long right = side >= 0 ? other.counters[theirs++] : 0;
-      less |= left < right;
-      more |= left > right;
-    }
-    if (less) {
+    boolean more = hasSeenMoreThan(other);
+    if (other.hasSeenMoreThan(this)) {
       return more ? Order.CONCURRENT : Order.BEFORE;
     }
     return more ? Order.AFTER : Order.EQUAL;
   }
 
+  private boolean hasSeenMoreThan(VectorClock other) {
+    for (int i = 0; i < counters.length; i++) {
+      if (counters[i] > other.counter(nodes.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The entry-wise maximum of both clocks, without the entries beyond the {@link #MAX_ENTRIES}. */
   public VectorClock max(VectorClock other) {
-    NodeSet all = nodes.equals(other.nodes) ? nodes : nodes.union(other.nodes);
+    NodeSet all = nodes.union(other.nodes);
     long[] highest = new long[all.size()];
-    for (int i = 0, mine = 0, theirs = 0; i < highest.length; i++) {
-      int side = side(mine, other, theirs);
-      long left = side <= 0 ? counters[mine++] : 0;
-      long right = side >= 0 ? other.counters[theirs++] : 0;
-      highest[i] = Math.max(left, right);
-    }
+    Arrays.setAll(highest, i -> Math.max(counter(all.get(i)), other.counter(all.get(i))));
     return cut(all, highest);
   }
 
@@ -238,21 +222,5 @@ public final class VectorClock {
     TreeMap<Wallet, Long> entries = new TreeMap<>();
     forEach(entries::put);
     return entries.toString();
-  }
-
-  /**
-   * Where two clocks are walked through together: which of them has the next wallet in order;
-   * negative for this one, positive for the other, 0 for both.
-   */
-  private int side(int mine, VectorClock other, int theirs) {
-    if (theirs == other.counters.length) {
-      return -1;
-    }
-    if (mine == counters.length) {
-      return 1;
-    }
-    Wallet left = nodes.get(mine);
-    Wallet right = other.nodes.get(theirs);
-    return left == right ? 0 : left.compareTo(right);
   }
 }

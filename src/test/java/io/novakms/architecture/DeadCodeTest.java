@@ -30,8 +30,6 @@ class DeadCodeTest {
           "http.exchange.MemoryBudget.taken()",
           "model.Permits.waiting()",
           "store.WalletPool.size()",
-          // That both providers of cryptography compute the same.
-          "crypto.CryptoProviders.portable()",
           // Imitated nodes have no round trip to measure.
           "peer.PeerHttp$Answer.<init>(Head, byte[])",
           // The devnet and the tests share these stand-ins with the command.

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which libraries are used, and what happens where the native ones don't load. */
 class CryptoProvidersTest {
-  private static final String PORTABLE = CryptoProviders.portable().description();
+  private static final String PORTABLE = Providers.portable().description();
 
   @Test
   void jdkAgreesOnTheSameSecretAsTheNativeLibrary() {
@@ -92,7 +92,7 @@ class CryptoProvidersTest {
     // Another library in this JVM may have installed Bouncy Castle; this one adds nothing.
     Provider[] before = Security.getProviders();
     new P384(CryptoProviders.available()).generate();
-    new P384(CryptoProviders.portable()).generate();
+    new P384(Providers.portable()).generate();
 
     assertThat(Security.getProviders()).containsExactly(before);
     assertThat(Security.getProvider("AmazonCorrettoCryptoProvider")).isNull();

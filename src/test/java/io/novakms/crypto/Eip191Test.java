@@ -142,7 +142,7 @@ class Eip191Test {
   @Test
   void bothLibrariesNameTheSameSignerForEveryAlteredSignature() {
     Eip191 library = new Eip191(CryptoProviders.available());
-    Eip191 portable = new Eip191(CryptoProviders.portable());
+    Eip191 portable = new Eip191(Providers.portable());
 
     assertThat(Flip.eachBitOf(signature))
         .allSatisfy(

@@ -13,7 +13,7 @@ class JournalKeyTest {
   private static final byte[] TEXT = "a text".getBytes(StandardCharsets.UTF_8);
   private static final byte[] NONCE = new byte[FileCipher.NONCE_BYTES];
 
-  private final CryptoProviders providers = CryptoProviders.portable();
+  private final CryptoProviders providers = Providers.portable();
   private final KeyDerivation keys = Providers.secret(1, providers).keys();
   private final FileCipher cipher = keys.journalKey().cipher(HEADER);
   private final byte[] sealed = new byte[TEXT.length + FileCipher.OVERHEAD_BYTES];

@@ -41,7 +41,7 @@ class KeyDerivationTest {
     String key = derive(keys, APP, "p", "c");
 
     assertThat(derive(keys, APP, "p", "c")).isEqualTo(key);
-    assertThat(derive(Providers.secret(1, CryptoProviders.portable()).keys(), APP, "p", "c"))
+    assertThat(derive(Providers.secret(1, Providers.portable()).keys(), APP, "p", "c"))
         .isEqualTo(key);
   }
 
@@ -106,8 +106,7 @@ class KeyDerivationTest {
     byte[] derived = keys.derive(APP, KeyDerivation.DATA_KEY_PATH, "", 32);
     byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
     byte[] sealed =
-        new Aes256Gcm(CryptoProviders.portable())
-            .seal(Aes256Gcm.key(derived), nonce, new byte[] {9});
+        new Aes256Gcm(Providers.portable()).seal(Aes256Gcm.key(derived), nonce, new byte[] {9});
     byte[] stored = Hex.decode(Hex.encode(nonce) + Hex.encode(sealed));
 
     assertThat(new StoredValues(CryptoProviders.available()).open(keys.dataKey(APP), stored))

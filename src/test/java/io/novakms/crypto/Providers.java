@@ -3,17 +3,22 @@ package io.novakms.crypto;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.Named;
 
 /** The libraries that every cryptographic test runs with. */
-final class Providers {
+public final class Providers {
   private Providers() {}
+
+  /** Returns Bouncy Castle for everything, as a node uses it if no native library loads. */
+  public static CryptoProviders portable() {
+    return CryptoProviders.choose(BouncyCastleProvider::new, BouncyCastleSecp256k1::new);
+  }
 
   /** The native libraries, which must load where the tests run, and Bouncy Castle. */
   static Stream<Named<CryptoProviders>> both() {
     return Stream.of(
-        Named.of("native", CryptoProviders.available()),
-        Named.of("Bouncy Castle", CryptoProviders.portable()));
+        Named.of("native", CryptoProviders.available()), Named.of("Bouncy Castle", portable()));
   }
 
   /** The same without names. */

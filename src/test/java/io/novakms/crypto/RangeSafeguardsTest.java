@@ -94,7 +94,7 @@ class RangeSafeguardsTest {
     key[length - 1] = 1;
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> WalletKey.of(key, CryptoProviders.portable()))
+        .isThrownBy(() -> WalletKey.of(key, Providers.portable()))
         .withMessageContaining("a wallet's key must be 32 bytes");
   }
 

@@ -111,7 +111,7 @@ class BackupRotationTest {
       ExecutorScheduler threads = TestParts.scheduler(Runnable::run);
       DurableLog log = DurableLog.none(threads);
       Random random = new Random(1);
-      StoreLimits limits = new StoreLimits(1 << 20, 1 << 20, Duration.ofDays(1));
+      StoreLimits limits = TestStores.limits(1 << 20, 1 << 20, Duration.ofDays(1));
       store = TestStores.inMemory(Fixtures.WALLET, limits, time, random);
       store.switchTo(secret.hash());
       backups =

@@ -15,7 +15,6 @@ import io.novakms.secret.TestGenerations;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.StoreLimits;
 import io.novakms.store.TestStores;
 import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.SettableClock;
@@ -51,7 +50,7 @@ class BackupSafeguardsTest {
   private final DurableLog log = DurableLog.closed(threads, Optional::empty);
   private final DataStore store =
       TestStores.inMemory(
-          Fixtures.WALLET, new StoreLimits(QUOTA, 1 << 24, Duration.ofDays(1)), clock, random);
+          Fixtures.WALLET, TestStores.limits(QUOTA, 1 << 24, Duration.ofDays(1)), clock, random);
   private final Backups backups =
       new Backups(
           Optional.of(disk),

@@ -171,7 +171,7 @@ class BackupTransfersTest {
       Random random = new Random(47);
       ExecutorScheduler threads = TestParts.scheduler(Runnable::run);
       DurableLog log = DurableLog.none(threads);
-      StoreLimits limits = new StoreLimits(1 << 26, 1 << 27, Duration.ofDays(1));
+      StoreLimits limits = TestStores.limits(1 << 26, 1 << 27, Duration.ofDays(1));
       store = new DataStore(() -> Fixtures.WALLET, limits, time, time, random, log);
       store.switchTo(SECRET.hash());
       Backups.DiskThreads diskThreads = new Backups.DiskThreads(threads, threads);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupsTest {
   private static final AppId APP = Fixtures.APP;
   private static final Duration TIME = Duration.ofSeconds(30);
-  private static final StoreLimits LIMITS = new StoreLimits(1 << 26, 1 << 27, Duration.ofDays(1));
+  private static final StoreLimits LIMITS = TestStores.limits(1 << 26, 1 << 27, Duration.ofDays(1));
 
   private final SimulatedDisk disk = new SimulatedDisk();
   private final ManualTime time = new ManualTime();
@@ -140,7 +140,8 @@ class BackupsTest {
             SegmentHeader.decode(header).orElseThrow().number(),
             TestSecrets.secret(2).keys().journalKey().cipher(header));
     byte[] shortened = Arrays.copyOf(whole, end + Frame.MARK_BYTES);
-    System.arraycopy(forger.mark(FrameKind.CLOSED, end), 0, shortened, end, Frame.MARK_BYTES);
+    System.arraycopy(
+        forger.single(FrameKind.CLOSED, end, new byte[0]), 0, shortened, end, Frame.MARK_BYTES);
 
     assertRefusedWhole(file, shortened);
   }

@@ -23,7 +23,7 @@ class DurableLogTest {
   @Test
   void storeForgetsExpiredValuesWithoutAJournal() {
     SettableClock clock = new SettableClock(Fixtures.NOW_MS);
-    StoreLimits limits = new StoreLimits(1 << 20, 1 << 20, Duration.ofDays(1));
+    StoreLimits limits = TestStores.limits(1 << 20, 1 << 20, Duration.ofDays(1));
     DataStore store =
         new DataStore(() -> Fixtures.WALLET, limits, clock, clock, new Random(1), log);
     store.switchTo(Fixtures.SECRET.hash());

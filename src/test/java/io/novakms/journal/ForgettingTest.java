@@ -11,7 +11,6 @@ import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.Forgotten;
 import io.novakms.store.LedgerKeys;
-import io.novakms.store.StoreLimits;
 import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.testing.LogLines;
@@ -145,7 +144,7 @@ class ForgettingTest {
 
   @Test
   void longSweepDoesNotOverrunTheJournal() {
-    node.limits = new StoreLimits(1 << 24, 1 << 24, Duration.ofMillis(RETENTION_MS));
+    node.limits = TestStores.limits(1 << 24, 1 << 24, Duration.ofMillis(RETENTION_MS));
     node.heap = HeapShares.ofThisProcess();
     node.segmentBytes = 128 << 10;
     node.restart();

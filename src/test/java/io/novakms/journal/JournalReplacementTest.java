@@ -110,7 +110,7 @@ class JournalReplacementTest {
         new JournalParts(
             setup,
             () -> Fixtures.WALLET,
-            new Succession(any -> false, any -> false, JournaledNode.RETENTION),
+            _ -> false,
             memory.store,
             memory.log,
             new RecordingKeeper(7, Set.of()),

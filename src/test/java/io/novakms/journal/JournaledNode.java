@@ -57,7 +57,7 @@ final class JournaledNode {
   // These apply from the next start.
   Wallet wallet;
   HeapShares heap = HeapShares.ofThisProcess();
-  StoreLimits limits = new StoreLimits(1 << 24, 1 << 24, RETENTION);
+  StoreLimits limits = TestStores.limits(1 << 24, 1 << 24, RETENTION);
   int segmentBytes = Fixtures.SEGMENT_BYTES;
   boolean isAlone = true;
 
@@ -90,7 +90,7 @@ final class JournaledNode {
   static JournaledNode small() {
     JournaledNode node = new JournaledNode(new SimulatedDisk());
     node.heap = new HeapShares(32_000);
-    node.limits = new StoreLimits(QUOTA, STORE_BYTES, RETENTION);
+    node.limits = TestStores.limits(QUOTA, STORE_BYTES, RETENTION);
     node.segmentBytes = 16 << 10;
     node.members.add(PEER);
     return node;

@@ -165,7 +165,7 @@ final class Cluster implements LegacyMember.Surroundings {
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
     settings.put("KMS_NODE_TICK_SECONDS", Integer.toString(plan.tickSeconds()));
     settings.put("SYNC_INTERVAL_SECONDS", Integer.toString(sync));
-    settings.put("KMS_WRITE_CONCERN", plan.writeConcern().code());
+    settings.put("KMS_WRITE_CONCERN", plan.writeConcern().word());
     if (plan.forgetsDeletions()) {
       settings.put("TOMBSTONE_RETENTION_MS", Long.toString(Plan.SHORT_RETENTION.toMillis()));
     }

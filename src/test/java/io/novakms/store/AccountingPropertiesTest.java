@@ -31,7 +31,7 @@ class AccountingPropertiesTest {
   void countsEqualARecount(@ForAll @Size(max = 80) List<@From("calls") Call> calls) {
     SettableClock time = new SettableClock(NOW);
     Duration brief = Duration.ofMillis(30);
-    DataStore store = Samples.store(new StoreLimits(MAX, Long.MAX_VALUE, brief), time);
+    DataStore store = Samples.store(TestStores.limits(MAX, Long.MAX_VALUE, brief), time);
     for (Call call : calls) {
       play(call, store, time);
       StoreStats recount = recount(store, time.millis());

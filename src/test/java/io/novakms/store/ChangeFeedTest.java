@@ -27,7 +27,7 @@ class ChangeFeedTest {
 
   @Test
   void emptyStoreHasNoChanges() {
-    assertThat(feed.after(ChangeFeed.START, B::equals, all()))
+    assertThat(TestStores.after(feed, ChangeFeed.START, B::equals, all()))
         .isEqualTo(new ChangeBatch(List.of(), ChangeFeed.START, false));
   }
 
@@ -61,9 +61,9 @@ class ChangeFeedTest {
   @Test
   void unacknowledgedChangesComeAgain() {
     TestStores.put(store, APP, "k", bytes("1"), 0);
-    ChangeBatch once = feed.after(ChangeFeed.START, B::equals, all());
-    assertThat(feed.after(ChangeFeed.START, B::equals, all())).isEqualTo(once);
-    assertThat(feed.after(once.position(), B::equals, all()).changes()).isEmpty();
+    ChangeBatch once = TestStores.after(feed, ChangeFeed.START, B::equals, all());
+    assertThat(TestStores.after(feed, ChangeFeed.START, B::equals, all())).isEqualTo(once);
+    assertThat(TestStores.after(feed, once.position(), B::equals, all()).changes()).isEmpty();
   }
 
   @Test
@@ -119,7 +119,7 @@ class ChangeFeedTest {
     long before = feed.head();
     assertThat(recordsOf(store).merge(APP, value("k", "theirs", clock(B, 1), NOW - 1), B))
         .isEqualTo(MergeOutcome.IGNORED_CONCURRENT_TIE_BREAK);
-    assertThat(feed.after(before, B::equals, all()).changes())
+    assertThat(TestStores.after(feed, before, B::equals, all()).changes())
         .containsExactly(new Change(APP, mine.withVersion(mine.version().max(clock(B, 1)))));
   }
 
@@ -130,7 +130,7 @@ class ChangeFeedTest {
 
     assertThat(recordsOf(store).merge(APP, joined, B)).isEqualTo(MergeOutcome.REPLACED_BY_VERSION);
 
-    assertThat(feed.after(ChangeFeed.START, B::equals, all()).changes())
+    assertThat(TestStores.after(feed, ChangeFeed.START, B::equals, all()).changes())
         .containsExactly(new Change(APP, joined));
   }
 
@@ -155,7 +155,7 @@ class ChangeFeedTest {
     for (int i = 0; i < 1000; i++) {
       recordsOf(store).merge(APP, value("k" + i, "v", clock(B, 1), NOW), B);
     }
-    ChangeBatch batch = feed.after(ChangeFeed.START, B::equals, records(10));
+    ChangeBatch batch = TestStores.after(feed, ChangeFeed.START, B::equals, records(10));
     assertThat(batch).isEqualTo(new ChangeBatch(List.of(), feed.head(), false));
   }
 
@@ -165,9 +165,9 @@ class ChangeFeedTest {
       recordsOf(store).merge(APP, value("k" + i, "v", clock(B, 1), NOW), B);
     }
     DataRecord mine = TestStores.put(store, APP, "mine", bytes("v"), 0);
-    ChangeBatch first = feed.after(ChangeFeed.START, B::equals, records(10));
+    ChangeBatch first = TestStores.after(feed, ChangeFeed.START, B::equals, records(10));
     assertThat(first).isEqualTo(new ChangeBatch(List.of(), ChangeFeed.MAX_EXAMINED, true));
-    ChangeBatch second = feed.after(first.position(), B::equals, records(10));
+    ChangeBatch second = TestStores.after(feed, first.position(), B::equals, records(10));
     assertThat(second)
         .isEqualTo(new ChangeBatch(List.of(new Change(APP, mine)), feed.head(), false));
   }
@@ -209,7 +209,7 @@ class ChangeFeedTest {
   }
 
   private List<DataRecord> changesFor(Wallet peer) {
-    return feed.after(ChangeFeed.START, peer::equals, all()).changes().stream()
+    return TestStores.after(feed, ChangeFeed.START, peer::equals, all()).changes().stream()
         .map(Change::record)
         .toList();
   }
@@ -218,7 +218,7 @@ class ChangeFeedTest {
     List<ChangeBatch> batches = new ArrayList<>();
     ChangeBatch batch = new ChangeBatch(List.of(), ChangeFeed.START, true);
     while (batch.more()) {
-      batch = feed.after(batch.position(), B::equals, limit);
+      batch = TestStores.after(feed, batch.position(), B::equals, limit);
       batches.add(batch);
     }
     assertThat(batches.stream().flatMap(b -> b.changes().stream()))

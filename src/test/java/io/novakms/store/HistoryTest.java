@@ -150,7 +150,7 @@ class HistoryTest {
 
   private DataStore store(long quota, long all, long history) {
     return Samples.store(
-        new StoreLimits(quota, all, Duration.ofDays(1)).withRoom(history, 0), time);
+        new StoreLimits(quota, all, history, 0, Duration.ofDays(1), Map.of()), time);
   }
 
   private void sweep() {

@@ -16,7 +16,7 @@ final class LongValues {
   public static void main(String[] arguments) {
     long most = Long.parseLong(arguments[0]);
     DataStore store =
-        Samples.store(new StoreLimits(most, most, Duration.ofDays(1)), new SettableClock(NOW));
+        Samples.store(TestStores.limits(most, most, Duration.ofDays(1)), new SettableClock(NOW));
     int count = 0;
     try {
       while (true) {

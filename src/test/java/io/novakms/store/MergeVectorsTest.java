@@ -37,7 +37,7 @@ class MergeVectorsTest {
   @ParameterizedTest
   @MethodSource("vectors")
   void storeFollowsTheVector(JsonNode vector) {
-    StoreLimits limits = new StoreLimits(0, Long.MAX_VALUE, Duration.ofDays(1));
+    StoreLimits limits = TestStores.limits(0, Long.MAX_VALUE, Duration.ofDays(1));
     DataStore store = Samples.store(limits, new SettableClock(0));
     if (!vector.get("existing").isNull()) {
       recordsOf(store).merge(Samples.APP, record(vector.get("existing")), Samples.B);

@@ -269,7 +269,7 @@ class RecordsUnderSecretTest {
   }
 
   private DataStore store(long maxStoreBytes) {
-    StoreLimits limits = new StoreLimits(1 << 20, maxStoreBytes, Duration.ofDays(1));
+    StoreLimits limits = TestStores.limits(1 << 20, maxStoreBytes, Duration.ofDays(1));
     return Samples.sole(Samples.store(limits, time));
   }
 

@@ -29,7 +29,7 @@ final class Samples {
   private Samples() {}
 
   static StoreLimits limits(long maxBytes) {
-    return new StoreLimits(maxBytes, Long.MAX_VALUE, Duration.ofDays(1));
+    return TestStores.limits(maxBytes, Long.MAX_VALUE, Duration.ofDays(1));
   }
 
   static Wallet wallet(int number) {

@@ -13,6 +13,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.testing.SettableClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -73,7 +74,7 @@ class StoreLimitTest {
 
   @Test
   void takesAllThatAMemberWithAnyQuotaCouldAcceptAndKeepsTheReserveForOtherApps() {
-    StoreLimits limits = new StoreLimits(EACH, 8L * EACH, Duration.ofDays(1)).withRoom(EACH, EACH);
+    StoreLimits limits = new StoreLimits(EACH, 8L * EACH, EACH, EACH, Duration.ofDays(1), Map.of());
     DataStore store = Samples.store(limits, time);
 
     IntStream.range(0, 9).forEach(i -> merge(store, 1, Integer.toString(i)));
@@ -155,7 +156,7 @@ class StoreLimitTest {
   }
 
   private DataStore store(long maxAppBytes, long maxStoreBytes) {
-    StoreLimits limits = new StoreLimits(maxAppBytes, maxStoreBytes, Duration.ofDays(1));
+    StoreLimits limits = TestStores.limits(maxAppBytes, maxStoreBytes, Duration.ofDays(1));
     return Samples.sole(Samples.store(limits, time));
   }
 

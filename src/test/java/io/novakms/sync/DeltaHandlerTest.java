@@ -21,7 +21,6 @@ import io.novakms.registry.RegisteredApps.Standing;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.StoreLimits;
 import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.testing.ManualTime;
@@ -58,7 +57,7 @@ class DeltaHandlerTest {
   private final DataStore store =
       TestStores.inMemory(
           SELF,
-          new StoreLimits(
+          TestStores.limits(
               LIMITS.maxAppBytes(), LIMITS.maxStoreBytes(), LIMITS.tombstoneRetention()),
           time,
           new SecureRandom());
@@ -281,7 +280,9 @@ class DeltaHandlerTest {
   void mergedRecordIsNotPassedBackToItsSender() {
     push(APP, sealed(APP, "k", 1, 0));
 
-    assertThat(store.feed().after(0, PEER::equals, Payload.batch(10, 1 << 20)).changes()).isEmpty();
+    assertThat(
+            TestStores.after(store.feed(), 0, PEER::equals, Payload.batch(10, 1 << 20)).changes())
+        .isEmpty();
   }
 
   private ObjectNode push(AppId app, DataRecord... records) {

@@ -10,7 +10,6 @@ import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.StoreLimits;
 import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.EventLoop;
@@ -40,7 +39,7 @@ class InventedAppsTest {
   private final DataStore store =
       TestStores.inMemory(
           SELF,
-          new StoreLimits(1 << 20, 1 << 23, Duration.ofDays(1)),
+          TestStores.limits(1 << 20, 1 << 23, Duration.ofDays(1)),
           loop.time,
           new SecureRandom());
   private final DeltaHandler handler =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Flip;
 import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.Providers;
 import io.novakms.model.Hex;
 import io.novakms.testing.LogLines;
 import java.io.IOException;
@@ -58,8 +59,7 @@ class KeystoreFileTest {
   void otherLibrariesReadTheSameKeys() {
     TeeKeys made = keystore(PASSWORD).loadOrCreate();
 
-    assertSameKeys(
-        new KeystoreFile(file, PASSWORD, CryptoProviders.portable()).loadOrCreate(), made);
+    assertSameKeys(new KeystoreFile(file, PASSWORD, Providers.portable()).loadOrCreate(), made);
   }
 
   @Test

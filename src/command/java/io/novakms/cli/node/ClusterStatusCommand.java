@@ -146,7 +146,7 @@ final class ClusterStatusCommand extends Subcommand {
     String rule =
         view.concern() == WriteConcern.MAJORITY
             ? "A write needs " + json.path("majority")
-            : "The write concern is '" + view.concern().code() + "'";
+            : "The write concern is '" + view.concern().word() + "'";
     String needed =
         check.staleSince().isPresent()
             ? " last known members serve. The present members are unknown."

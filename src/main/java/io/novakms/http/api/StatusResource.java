@@ -73,7 +73,7 @@ public class StatusResource {
     node.set("verdict", Verdicts.of(observer.rules(), now, findings).json());
     ArrayNode countsIn = node.putArray("counts_in");
     observer.rules().countsIn().forEach(service -> countsIn.add(service.word()));
-    node.put("write_concern", now.replication().concern().code())
+    node.put("write_concern", now.replication().concern().word())
         .put("url_problem", observer.urlProblem().orElse(null))
         .put("data_problem", observer.dataProblem().orElse(null))
         .put("backup_age_ms", backupAgeMs(now).orElse(null))

@@ -75,7 +75,7 @@ public record MemberPoll(
   }
 
   /** Returns a reply for every member of {@code view}, this node's first. */
-  List<Reply> ask(ChainView view, RotationRequest request) throws InterruptedException {
+  List<Reply> ask(ChainView view, RotationRequest request) {
     VerifiedSecret secret = view.secret();
     List<Reply> replies = new ArrayList<>();
     replies.add(Reply.of(view.self(), self.answer(secret, view.self(), request)));
@@ -87,6 +87,8 @@ public record MemberPoll(
         replies.add(scheduler.await(call.getValue(), Duration.ofNanos(end - ticker.nanos())));
       } catch (ExecutionException | TimeoutException e) {
         replies.add(Reply.none(call.getKey(), silent(reason(e))));
+      } catch (InterruptedException e) {
+        throw Rotations.interrupted();
       }
     }
     view.peers().unknown().forEach((wallet, why) -> replies.add(Reply.none(wallet, silent(why))));

@@ -128,10 +128,12 @@ public final class RotationMember {
   /**
    * Returns the caller's record, if this node and the caller are recipients and all are members.
    */
-  private Optional<Peer> giver(Wallet caller, List<Wallet> recipients) throws InterruptedException {
-    Optional<ChainView> known =
-        ticks.latestView().filter(view -> view.members().containsAll(recipients));
-    ChainView view = known.isPresent() ? known.get() : ticks.freshView();
+  private Optional<Peer> giver(Wallet caller, List<Wallet> recipients) {
+    ChainView view =
+        ticks
+            .latestView()
+            .filter(known -> known.members().containsAll(recipients))
+            .orElseGet(ticks::freshView);
     boolean agrees =
         view.members().containsAll(recipients)
             && recipients.containsAll(List.of(view.self(), caller));

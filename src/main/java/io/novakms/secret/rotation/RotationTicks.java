@@ -19,8 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -193,16 +191,18 @@ public final class RotationTicks implements PendingRotation {
    *
    * @throws KmsException UNAVAILABLE if no tick gets as far as checking the secret
    */
-  ChainView freshView() throws InterruptedException {
+  ChainView freshView() {
     CompletableFuture<ChainView> view = next.get();
     long end = ticker.nanos() + FOR_A_TICK.toNanos();
     while (end - ticker.nanos() > 0) {
       tickNow.run();
       try {
-        return scheduler.await(view, RETRY);
-      } catch (TimeoutException | ExecutionException e) {
-        // The running tick may have been past this step already.
-        continue;
+        // The running tick may have been past this step already, so the loop starts another.
+        if (scheduler.succeedsWithin(view, RETRY)) {
+          return view.resultNow();
+        }
+      } catch (InterruptedException e) {
+        throw Rotations.interrupted();
       }
     }
     throw new KmsException(

@@ -65,7 +65,7 @@ public final class Rotations {
   }
 
   private RotationCheck check(ChainView view) {
-    List<Reply> replies = ask(view, new RotationRequest(Action.STATUS, Optional.empty()));
+    List<Reply> replies = members.ask(view, new RotationRequest(Action.STATUS, Optional.empty()));
     Optional<Candidate> own = candidates.active().map(KeptCandidate::facts);
     Exposures exposures = new Exposures(replies, custody.withFormerKeys());
     return new Preconditions(view, replies, own, exposures, whyUnpayable).check();
@@ -113,7 +113,7 @@ public final class Rotations {
       return proposal;
     } catch (KmsException e) {
       if (earlier.isEmpty()) {
-        ask(view, new RotationRequest(Action.CANCEL, hash));
+        members.ask(view, new RotationRequest(Action.CANCEL, hash));
       }
       throw e;
     }
@@ -156,25 +156,13 @@ public final class Rotations {
   }
 
   private List<String> problems(ChainView view, RotationRequest request) {
-    return ask(view, request).stream().flatMap(reply -> reply.problem().stream()).toList();
-  }
-
-  private List<Reply> ask(ChainView view, RotationRequest request) {
-    try {
-      return members.ask(view, request);
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
+    return members.ask(view, request).stream().flatMap(reply -> reply.problem().stream()).toList();
   }
 
   private ChainView freshView() {
-    try {
-      ChainView view = ticks.freshView();
-      view.secret();
-      return view;
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
+    ChainView view = ticks.freshView();
+    view.secret();
+    return view;
   }
 
   private static void requireNone(List<String> problems) {

@@ -66,7 +66,7 @@ record SnapshotHandler(
     ChangeBatch slice = new ChangeBatch(List.of(), ChangeFeed.START, true);
     // To the current end, not to the first one: a record that changes moves to the end.
     while (slice.more()) {
-      slice = feed.after(slice.position(), origin -> false, RecordScope.APPS, limit);
+      slice = feed.after(slice.position(), RecordScope.APPS, limit);
       List<Change> live =
           slice.changes().stream().filter(change -> !change.record().isExpired(now)).toList();
       bytes += live.stream().mapToLong(c -> Payload.maxBytes(c.record())).sum();

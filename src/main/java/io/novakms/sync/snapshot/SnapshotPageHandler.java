@@ -85,7 +85,7 @@ public record SnapshotPageHandler(
       ChangeBatch page = new ChangeBatch(List.of(), from, true);
       // The peer would take an empty page that is not the last one for a lack of progress.
       while (page.changes().isEmpty() && page.more()) {
-        page = feed.after(page.position(), origin -> false, limit);
+        page = feed.after(page.position(), limit);
       }
       return page;
     } catch (IllegalArgumentException e) {
