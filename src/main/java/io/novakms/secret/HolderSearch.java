@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
@@ -54,7 +56,11 @@ public record HolderSearch(PeerTransport transport, Scheduler scheduler, Duratio
         .whenComplete((all, failure) -> found.complete(Optional.empty()));
     Optional<Peer> holder;
     try {
-      holder = scheduler.succeedsWithin(found, budget) ? found.resultNow() : Optional.empty();
+      holder = scheduler.await(found, budget);
+    } catch (TimeoutException e) {
+      holder = Optional.empty();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the search itself can't fail", e);
     } finally {
       calls.forEach(call -> call.cancel(true));
     }

@@ -19,6 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -197,10 +199,10 @@ public final class RotationTicks implements PendingRotation {
     while (end - ticker.nanos() > 0) {
       tickNow.run();
       try {
-        // The running tick may have been past this step already, so the loop starts another.
-        if (scheduler.succeedsWithin(view, RETRY)) {
-          return view.resultNow();
-        }
+        return scheduler.await(view, RETRY);
+      } catch (TimeoutException | ExecutionException e) {
+        // The running tick may have been past this step already.
+        continue;
       } catch (InterruptedException e) {
         throw Rotations.interrupted();
       }
