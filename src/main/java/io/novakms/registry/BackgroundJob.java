@@ -39,7 +39,16 @@ public final class BackgroundJob {
     try {
       work.run();
     } catch (KmsException e) {
-      LOG.log(Level.DEBUG, "{0} failed, and will be repeated: {1}", name, e.getMessage());
+      if (e.kind() == KmsException.Kind.INTERNAL) {
+        LOG.log(Level.ERROR, name + " failed", e);
+      } else {
+        // During an outage, this would otherwise fill the log at every tick.
+        LOG.log(Level.DEBUG, "{0} failed, and will be repeated: {1}", name, e.getMessage());
+      }
+    } catch (RuntimeException e) {
+      // Not every executor reports what its tasks throw.
+      LOG.log(Level.ERROR, name + " failed", e);
+      throw e;
     } finally {
       isRunning.set(false);
     }
