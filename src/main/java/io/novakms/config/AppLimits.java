@@ -15,13 +15,10 @@ public record AppLimits(
     Optional<Integer> requestsPerMinute,
     Map<AppId, Integer> rateExceptions,
     Map<AppId, Long> storageExceptions) {
-  /** Checks that all limits are positive, and copies the maps. */
+  /** Copies the maps. */
   public AppLimits {
     rateExceptions = Map.copyOf(rateExceptions);
     storageExceptions = Map.copyOf(storageExceptions);
-    requestsPerMinute.ifPresent(rate -> Checks.positive(rate, "the rate limit of apps"));
-    rateExceptions.values().forEach(rate -> Checks.positive(rate, "an app's rate limit"));
-    storageExceptions.values().forEach(bytes -> Checks.positive(bytes, "an app's quota"));
   }
 
   /** Returns how many requests {@code app} may send a minute; empty if it has no limit. */

@@ -12,10 +12,4 @@ import java.util.Optional;
  * @param stdout {@code KMS_AUDIT_STDOUT}: whether the server's logging gets a copy of the events in
  *     these files
  */
-public record AuditDestinations(Optional<Path> file, long totalBytes, boolean stdout) {
-  /** Checks that the size is positive. */
-  public AuditDestinations {
-    Checks.present(file);
-    Checks.that(totalBytes > 0, "the size of the audit files must be positive");
-  }
-}
+public record AuditDestinations(Optional<Path> file, long totalBytes, boolean stdout) {}

@@ -23,11 +23,6 @@ public record Egress(
   public static final Egress DIRECT =
       new Egress(false, Optional.empty(), Optional.empty(), ProxyExceptions.NONE);
 
-  /** Checks that everything is there. */
-  public Egress {
-    Checks.present(https, http, exceptions);
-  }
-
   /**
    * That of a program which runs on its own, from its environment.
    *

@@ -30,12 +30,6 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
   private static final int HTTP = 80;
   private static final int MAX_PORT = 65_535;
 
-  /** Checks the port. */
-  public HttpProxy {
-    Checks.present(host, authorization);
-    Checks.that(port > 0 && port <= MAX_PORT, "a port must be a number from 1 to " + MAX_PORT);
-  }
-
   /**
    * Reads {@code http://user:password@host:port}, of which all but the host may be missing. User
    * and password may be percent-encoded.

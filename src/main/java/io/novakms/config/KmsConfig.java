@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Every setting of a node, checked. Values that are secret print as {@code (hidden)}. The defaults
- * are in {@link Settings}. An injected instance has the values of the start; {@link LiveSettings}
- * has the current values of the live settings.
+ * Every setting of a node. Values that are secret print as {@code (hidden)}. {@link Settings} has
+ * the defaults and the bounds, and {@link CrossChecks} the rules that involve several settings. An
+ * injected instance has the values of the start; {@link LiveSettings} has the current values of the
+ * live settings.
  *
  * @param inEnclave {@code IN_ENCLAVE}: whether this is production, inside a TEE
  * @param instanceUrl {@code NODE_INSTANCE_URL}: this node's own URL, else the registry's
@@ -64,26 +65,8 @@ public record KmsConfig(
     ProviderChoices providerChoices,
     Map<String, String> shared) {
 
-  /** Checks that everything is there, and that nothing meant for development is in an enclave. */
+  /** Checks that nothing meant for development is in an enclave. */
   public KmsConfig {
-    Checks.present(
-        instanceUrl,
-        dataDir,
-        chain,
-        tee,
-        secret,
-        tick,
-        egress,
-        peers,
-        writes,
-        sync,
-        store,
-        auth,
-        audit,
-        apps,
-        http,
-        metrics,
-        providerChoices);
     shared = Map.copyOf(shared);
     Checks.that(
         !inEnclave || tee.privateKey().isEmpty() && !auth.devIdentity(),
@@ -131,20 +114,10 @@ public record KmsConfig(
       int maxBatch,
       Duration resubmitAfter,
       Duration registryCacheTtl) {
-    /** Checks that numbers and spans are positive. */
+    /** Copies the list, and checks the app's id, which a command may have read from a file. */
     public Chain {
-      Checks.present(urls, appRegistry, kmsRegistry, kmsAppId);
       urls = List.copyOf(urls);
-      Checks.that(!urls.isEmpty(), "the chain needs a provider");
       Checks.that(!kmsAppId.equals(AppId.CLUSTER), "the KMS's app id must not be 0");
-      Checks.that(confirmations >= 0, "confirmations must not be negative");
-      Checks.that(
-          maxAge != null && !maxAge.isNegative(), "the age of a block must not be negative");
-      Checks.that(grace != null && !grace.isNegative(), "the grace period must not be negative");
-      Checks.positive(maxBatch, "the batch limit");
-      Checks.positive(timeout, "the chain's time-out");
-      Checks.positive(resubmitAfter, "the time until a transaction is sent again");
-      Checks.positive(registryCacheTtl, "the lifetime of a cached permission");
     }
 
     /** The contracts, and of the URLs no more than their servers: the rest often is a key. */
@@ -171,13 +144,7 @@ public record KmsConfig(
       Optional<SensitiveText> privateKey,
       Path keystore,
       Optional<SensitiveText> keystorePassword,
-      Duration timeout) {
-    /** Checks that everything is there, and the span positive. */
-    public Tee {
-      Checks.present(capsuleApiUrl, privateKey, keystore, keystorePassword);
-      Checks.positive(timeout, "the TEE's time-out");
-    }
-  }
+      Duration timeout) {}
 
   /**
    * The master secret.
@@ -198,12 +165,7 @@ public record KmsConfig(
       Custody custody,
       PeerAttestation attestation,
       Continuity continuity,
-      boolean requiresHybrid) {
-    /** Checks that all is there, if empty. */
-    public Secret {
-      Checks.present(seed, custody, attestation, continuity);
-    }
-  }
+      boolean requiresHybrid) {}
 
   /**
    * The protection against an unrelated master secret, or an empty store, taking the place of the
@@ -215,12 +177,7 @@ public record KmsConfig(
    * @param origin {@code KMS_SECRET_ORIGIN}: the hash of a secret that every allowed secret is or
    *     continues
    */
-  public record Continuity(boolean asks, boolean asksIfEmpty, Optional<SecretHash> origin) {
-    /** Rejects null. */
-    public Continuity {
-      Checks.present(origin);
-    }
-  }
+  public record Continuity(boolean asks, boolean asksIfEmpty, Optional<SecretHash> origin) {}
 
   /**
    * What another node has to prove of the program that it runs, before it gets the master secret or
@@ -245,7 +202,6 @@ public record KmsConfig(
       boolean strict) {
     /** Copies the list. */
     public PeerAttestation {
-      Checks.present(signer, root, older);
       images = List.copyOf(images);
     }
   }
@@ -314,16 +270,7 @@ public record KmsConfig(
    * @param timeout {@code KMS_NODE_TICK_TIMEOUT_SECONDS}: when a tick counts as hung and is given
    *     up
    */
-  public record Tick(Duration interval, Duration lease, Duration timeout) {
-    /** Checks that spans are positive, and that a lease outlasts one failed tick. */
-    public Tick {
-      Checks.positive(interval, "the tick's interval");
-      Checks.positive(timeout, "the tick's time-out");
-      Checks.that(
-          lease != null && lease.compareTo(interval.multipliedBy(2)) >= 0,
-          "a lease must last at least two ticks");
-    }
-  }
+  public record Tick(Duration interval, Duration lease, Duration timeout) {}
 
   /**
    * The other nodes.
@@ -341,15 +288,7 @@ public record KmsConfig(
       boolean allowPrivateAddresses,
       Optional<Path> caCertificates,
       Duration connectTimeout,
-      Duration requestTimeout) {
-    /** Checks that spans are positive. */
-    public Peers {
-      Checks.present(caCertificates);
-      Checks.positive(cacheTtl, "the lifetime of a probe");
-      Checks.positive(connectTimeout, "the time-out of connecting");
-      Checks.positive(requestTimeout, "the time-out of a request");
-    }
-  }
+      Duration requestTimeout) {}
 
   /**
    * Writes of apps.
@@ -360,10 +299,8 @@ public record KmsConfig(
    *     ({@code wallet/eth/app/}); none where no key is
    */
   public record Writes(WriteConcern concern, Duration timeout, List<String> createOnly) {
-    /** Checks that the span is positive, and copies the list. */
+    /** Copies the list. */
     public Writes {
-      Checks.present(concern);
-      Checks.positive(timeout, "the time-out of a write");
       createOnly = List.copyOf(createOnly);
     }
 
@@ -383,14 +320,7 @@ public record KmsConfig(
    *     node may open although no peer gave it a snapshot
    */
   public record Sync(
-      Duration interval, int batchSize, long maxPayloadBytes, boolean openWithoutSnapshot) {
-    /** Checks that numbers and spans are positive. */
-    public Sync {
-      Checks.positive(interval, "the interval of pushes");
-      Checks.positive(batchSize, "the batch size");
-      Checks.positive(maxPayloadBytes, "the limit of a sync body");
-    }
-  }
+      Duration interval, int batchSize, long maxPayloadBytes, boolean openWithoutSnapshot) {}
 
   /**
    * The key-value store.
@@ -409,19 +339,7 @@ public record KmsConfig(
       long maxHistoryBytes,
       int maxValueBytes,
       Duration tombstoneRetention,
-      Duration maxClockSkew) {
-    /** Checks that limits are positive; a clock skew of zero is possible. */
-    public Store {
-      Checks.positive(maxAppBytes, "the limit of an app's storage");
-      Checks.positive(maxStoreBytes, "the limit of the store");
-      Checks.that(maxHistoryBytes >= 0, "the limit of the history must not be negative");
-      Checks.positive(maxValueBytes, "the limit of a value");
-      Checks.positive(tombstoneRetention, "the lifetime of a tombstone");
-      Checks.that(
-          maxClockSkew != null && !maxClockSkew.isNegative(),
-          "the allowed clock skew must not be negative");
-    }
-  }
+      Duration maxClockSkew) {}
 
   /**
    * Callers.
@@ -463,13 +381,8 @@ public record KmsConfig(
       List<Wallet> backupOperators,
       boolean auditRequired,
       boolean auditSignatures) {
-    /** Checks that limits are positive, and copies the list. */
+    /** Copies the lists. */
     public Auth {
-      Checks.positive(popTimeout, "the lifetime of a nonce");
-      Checks.positive(maxNonces, "the limit of nonces");
-      Checks.positive(rateLimitPerMinute, "the rate limit");
-      Checks.positive(nonceRateLimitPerMinute, "the rate limit of nonces");
-      Checks.positive(publicRateLimitPerMinute, "the rate limit of public routes");
       trustedProxies = List.copyOf(trustedProxies);
       operators = List.copyOf(operators);
       backupOperators = List.copyOf(backupOperators);
@@ -492,12 +405,6 @@ public record KmsConfig(
 
     /** The longest key, 2048 bytes, and the rest of the JSON and of the envelope. */
     private static final int BESIDE_VALUE = 2_400;
-
-    /** Checks that the limit is positive. */
-    public Http {
-      Checks.positive(maxBodyBytes, "the limit of a body");
-      Checks.present(warmUp, exchange);
-    }
 
     /**
      * How large a value may be, in plain, so that a request that writes it fits, whatever its key:
@@ -524,13 +431,6 @@ public record KmsConfig(
    *     (a quarter of what the heap has beyond 96 MiB)
    */
   public record Exchange(Duration bodyTimeout, Duration answerTimeout, long memoryBytes) {
-    /** Checks that all are positive. */
-    public Exchange {
-      Checks.positive(bodyTimeout, "the time-out of a body");
-      Checks.positive(answerTimeout, "the time-out of an answer");
-      Checks.that(memoryBytes > 0, "the memory of requests must be positive");
-    }
-
     /**
      * Returns the size limit for the keys of one page and the values of one batch, in bytes of
      * JSON: 1 MiB, or less if two such responses would exceed an app's share of the memory.
@@ -552,7 +452,6 @@ public record KmsConfig(
       boolean enabled, List<AddressBlock> allowed, Optional<SensitiveText> token) {
     /** Copies the list. */
     public Metrics {
-      Checks.present(token);
       allowed = List.copyOf(allowed);
     }
   }

@@ -108,7 +108,7 @@ final class SettingValues {
   Map<String, String> shared() {
     return Settings.ALL.stream()
         .filter(setting -> !setting.isLocal() && setting.sensitivity() == Sensitivity.PUBLIC)
-        .collect(Collectors.toMap(Setting::name, this::canonical));
+        .collect(Collectors.toMap(Setting::name, this::shown));
   }
 
   /** These forms must not change, because members of different releases are compared by them. */

@@ -24,10 +24,6 @@ public final class SharedSettings {
         .custodianGroup()
         .ifPresent(group -> all.put("KMS_CUSTODIANS", names + " (group " + group + ")"));
     all.put("KMS_CUSTODY_THRESHOLD", Integer.toString(custody.threshold()));
-    // Setting it, even to its default, lowers the limit of registered wallets.
-    if (config.auth().limitsPerWallet()) {
-      all.put("RATE_LIMIT_PER_MINUTE", "not set");
-    }
     return all;
   }
 }

@@ -2,10 +2,8 @@ package io.novakms.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.novakms.model.AddressBlock;
-import io.novakms.testing.TestSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,63 +14,6 @@ import org.junit.jupiter.api.Test;
 
 class KmsConfigTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final Duration LESS_THAN_NOTHING = Duration.ofNanos(-1);
-
-  @Test
-  void leaseOutlastsOneFailedTick() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KmsConfig.Tick(SECOND, Duration.ofMillis(1_999), SECOND))
-        .withMessage("a lease must last at least two ticks");
-  }
-
-  @Test
-  void spansArePositive() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KmsConfig.Tick(Duration.ZERO, SECOND, SECOND));
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KmsConfig.Sync(LESS_THAN_NOTHING, 1, 1, false));
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new KmsConfig.Peers(SECOND, false, Optional.empty(), SECOND, Duration.ZERO));
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KmsConfig.Store(1, 1, 0, 1, SECOND, LESS_THAN_NOTHING));
-  }
-
-  @Test
-  void limitsArePositive() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new KmsConfig.Auth(
-                    SECOND, 0, 1, 1, 1, List.of(), false, true, true, List.of(), List.of(), false,
-                    false));
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new KmsConfig.Http(0, true, SECOND, new KmsConfig.Exchange(SECOND, SECOND, 1)));
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KmsConfig.Exchange(SECOND, SECOND, 0));
-    assertThatIllegalArgumentException().isThrownBy(() -> new KmsConfig.Sync(SECOND, 1, -1, false));
-  }
-
-  @Test
-  void nothingIsNull() {
-    assertThatNullPointerException()
-        .isThrownBy(
-            () ->
-                new KmsConfig.Secret(
-                    null,
-                    false,
-                    KmsConfig.Custody.NONE,
-                    new KmsConfig.PeerAttestation(
-                        false,
-                        List.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        TestSettings.NO_OLDER_IMAGES,
-                        false),
-                    TestSettings.FOLLOWS_CHAIN,
-                    false));
-  }
 
   @Test
   void journalCountsOnlyOutsideAnEnclaveAndWhereDeletionsAreStillRemembered() {
