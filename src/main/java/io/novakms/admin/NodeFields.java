@@ -19,12 +19,12 @@ import io.novakms.node.JournalSnapshot;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.node.PeerSnapshot;
 import io.novakms.node.ReplicationSnapshot;
-import io.novakms.node.StoreSnapshot;
 import io.novakms.node.TickReport;
 import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
 import io.novakms.registry.rpc.ChainBlock;
+import io.novakms.store.StoreTotals;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.snapshot.PullReport;
 import java.util.List;
@@ -64,13 +64,13 @@ final class NodeFields {
           .with("repairedRecords", LONG.of(ReplicationSnapshot::repairedRecords))
           .as("ReplicationData");
 
-  static final Shown<StoreSnapshot> STORE =
-      new Fields<StoreSnapshot>()
-          .with("namespaces", LONG.of(StoreSnapshot::namespaces))
-          .with("keys", LONG.of(StoreSnapshot::values))
-          .with("tombstones", LONG.of(StoreSnapshot::tombstones))
-          .with("bytes", LONG.of(StoreSnapshot::bytes))
-          .with("setAsideBytes", LONG.of(StoreSnapshot::formerBytes))
+  static final Shown<StoreTotals> STORE =
+      new Fields<StoreTotals>()
+          .with("namespaces", LONG.of(StoreTotals::namespaces))
+          .with("keys", LONG.of(StoreTotals::values))
+          .with("tombstones", LONG.of(StoreTotals::tombstones))
+          .with("bytes", LONG.of(StoreTotals::bytes))
+          .with("setAsideBytes", LONG.of(StoreTotals::formerBytes))
           .as("StoreData");
 
   static final Shown<JournalSnapshot> JOURNAL =

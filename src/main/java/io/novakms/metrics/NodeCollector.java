@@ -22,7 +22,7 @@ record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector
     KmsConfig config = observer.settings().current();
     Samples samples = new Samples();
     GateSamples.add(now.gate(), gate, config.tick().lease(), samples);
-    StoreSamples.add(now.store(), config.store().maxAppBytes(), samples);
+    StoreSamples.add(now.store(), config.store(), samples);
     JournalSamples.add(now.journal(), samples);
     RotationSamples.add(now, samples);
     PeerSamples.add(now.cluster(), samples);

@@ -1,13 +1,16 @@
 package io.novakms.metrics;
 
-import io.novakms.node.StoreSnapshot;
+import io.novakms.config.KmsConfig;
+import io.novakms.store.StoreTotals;
+import io.novakms.store.StoreTotals.Fullness;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
 
 /** What the store holds. No app is named, as nothing bounds how many there are. */
 final class StoreSamples {
   private StoreSamples() {}
 
-  static void add(StoreSnapshot now, long maxAppBytes, Samples samples) {
+  static void add(StoreTotals now, KmsConfig.Store limits, Samples samples) {
     samples
         .gauge("store_values", "Values that are stored", now.values())
         .gauge("store_tombstones", "Deletions that are remembered", now.tombstones())
@@ -19,11 +22,11 @@ final class StoreSamples {
         .gauge(
             "store_history_limit_bytes",
             "How much the history beyond the apps' quotas may take: KMS_MAX_HISTORY_BYTES",
-            now.maxHistoryBytes())
+            limits.maxHistoryBytes())
         .gauge(
             "store_limit_bytes",
             "How much all apps may fill within their quotas: KMS_MAX_STORE_BYTES",
-            now.mostBytes())
+            limits.maxStoreBytes())
         .gauge(
             "store_set_aside_bytes",
             "Bytes that the records of former master secrets take",
@@ -35,11 +38,11 @@ final class StoreSamples {
         .gauge(
             "store_app_limit_bytes",
             "How much one app may store: MAX_APP_STORAGE_BYTES",
-            maxAppBytes)
-        .each(now.apps().keySet(), fullness -> Labels.of("fullness", Meters.word(fullness)))
+            limits.maxAppBytes())
+        .each(List.of(Fullness.values()), fullness -> Labels.of("fullness", Meters.word(fullness)))
         .gauge(
             "store_apps",
             "Apps with data, by how much of MAX_APP_STORAGE_BYTES they use: under 50 %, 80 %, 95 %",
-            now.apps()::get);
+            now::apps);
   }
 }

@@ -28,6 +28,7 @@ import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.Waits;
 import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.OpenProposals;
 import io.novakms.sync.repair.Repair;
@@ -190,7 +191,7 @@ public final class BackupPreparation {
           copies.add(noted(peer, () -> copy(peer, proposals), view -> count(view, enough)));
         }
       }
-      allOf(copies).thenRun(() -> enough.complete(null));
+      Waits.all(copies.stream()).thenRun(() -> enough.complete(null));
       for (Peer peer : peers.peers()) {
         if (legacy.contains(peer.wallet())) {
           pull(peer);
@@ -216,7 +217,7 @@ public final class BackupPreparation {
         Consumer<HeldRecords> keep = held -> responses.put(peer.wallet(), held);
         requests.add(noted(peer, () -> cluster.outage().ask(secret, peer), keep));
       }
-      await(allOf(requests));
+      await(Waits.all(requests.stream()));
       Set<Wallet> equal = new HashSet<>(merged.keySet());
       responses.forEach(
           (member, held) -> {
@@ -274,7 +275,7 @@ public final class BackupPreparation {
       return caughtUpView(peer)
           .thenCompose(
               before ->
-                  (readsProposals ? proposals.addFrom(peer) : allOf(List.of()))
+                  (readsProposals ? proposals.addFrom(peer) : CompletableFuture.allOf())
                       .thenCompose(none -> cluster.repair().copyFrom(secret, peer))
                       .thenCompose(none -> caughtUpView(peer))
                       .thenApply(after -> sameIncarnation(before, after)));
@@ -316,7 +317,7 @@ public final class BackupPreparation {
     /** Runs {@code request}, and notes why it failed if it does. The result never fails. */
     private <T> CompletableFuture<?> noted(
         Peer peer, Supplier<CompletableFuture<T>> request, Consumer<T> done) {
-      return allOf(List.of())
+      return CompletableFuture.allOf()
           .thenCompose(none -> request.get())
           .thenAccept(done)
           .exceptionally(
@@ -350,9 +351,5 @@ public final class BackupPreparation {
       throw new NotAcknowledgedException("it restarted while its records were copied");
     }
     return after;
-  }
-
-  private static CompletableFuture<Void> allOf(List<CompletableFuture<?>> futures) {
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
   }
 }

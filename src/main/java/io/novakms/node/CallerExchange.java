@@ -99,7 +99,7 @@ public final class CallerExchange {
   }
 
   /** Starts a tick's reading of the named callers, and the exchanges that are due. */
-  void exchange(VerifiedSecret secret, PeerSet members) {
+  public void exchange(VerifiedSecret secret, PeerSet members) {
     if (!hasGrace) {
       return;
     }

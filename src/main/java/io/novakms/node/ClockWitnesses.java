@@ -27,12 +27,10 @@ public record ClockWitnesses(
     if (fault.isEmpty() || secret.isEmpty()) {
       return fault;
     }
-    CompletableFuture<?>[] asked =
-        peers.peers().stream()
-            .map(peer -> poll.ask(peer, secret.get()))
-            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture<?> asked =
+        Waits.all(peers.peers().stream().map(peer -> poll.ask(peer, secret.get())));
     // The responses that arrive in time count now, and later ones at the next tick.
-    Waits.atMost(PATIENCE, CompletableFuture.allOf(asked), scheduler);
+    Waits.atMost(PATIENCE, asked, scheduler);
     return monitor.check(block, peers);
   }
 }

@@ -7,12 +7,9 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.Waits;
 import io.novakms.sync.process.LossReports;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -34,7 +31,6 @@ public final class ClusterRestore {
   private static final Duration MAJORITY_POLL = Duration.ofSeconds(2);
 
   private final StoreTrust trust;
-  private final Gate gate;
   private final Maintenance maintenance;
   private final OtherMembers cluster;
   private final LossConsent consent;
@@ -49,9 +45,8 @@ public final class ClusterRestore {
 
   /** Creates the restore of a node. */
   public ClusterRestore(LossConsent consent) {
-    this.trust = consent.local().trust();
-    this.gate = consent.local().gate();
-    this.maintenance = consent.local().maintenance();
+    this.trust = consent.trust();
+    this.maintenance = consent.maintenance();
     this.cluster = consent.members();
     this.consent = consent;
     this.context = cluster.context();
@@ -75,7 +70,7 @@ public final class ClusterRestore {
           "this node's journal is damaged, and an incomplete backup cannot replace it. Restore a"
               + " complete backup, or first run 'nova-kms node lost self'. Nothing was changed");
     }
-    consent.salvage(LossConsent.TIME_LIMIT).salvageOwn();
+    new ClusterSalvage(consent, LossConsent.TIME_LIMIT).salvageOwn();
   }
 
   /** Returns whether this node, or a member that it asks now, reports lost data. */
@@ -103,7 +98,7 @@ public final class ClusterRestore {
     Patience limit = new Patience(context, time);
     try {
       // The damaged members get the restored records here, which can take as long as the push.
-      consent.salvage(time).salvageAll();
+      new ClusterSalvage(consent, time).salvageAll();
     } catch (KmsException e) {
       return new Result(maintenance.pushNow(limit.left()), Optional.of(e.getMessage()));
     }
@@ -141,14 +136,10 @@ public final class ClusterRestore {
   /** Asks each member for its present loss, and then runs {@code step} with it. */
   private void afterTheirReports(
       Patience limit, BiFunction<VerifiedSecret, Peer, CompletableFuture<?>> step) {
-    List<CompletableFuture<?>> calls = new ArrayList<>();
-    for (Peer peer : cluster.peers().get().peers()) {
-      gate.lastVerifiedSecret()
-          .map(key -> cluster.process().push(peer, key).thenCompose(_ -> step.apply(key, peer)))
-          .ifPresent(calls::add);
-    }
-    CompletableFuture<?> all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
-    Waits.atMost(limit.left(), all, context.scheduler());
+    cluster.ask(
+        cluster.peers().get().peers(),
+        (key, peer) -> cluster.process().push(peer, key).thenCompose(_ -> step.apply(key, peer)),
+        limit.left());
   }
 
   private CompletableFuture<?> recover(VerifiedSecret secret, Peer peer, Patience limit) {

@@ -7,9 +7,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.Waits;
 import io.novakms.sync.process.LossReports.Loss;
 import io.novakms.sync.process.ProcessWatch;
 import io.novakms.trust.TrustEvent;
@@ -21,9 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -42,7 +38,7 @@ final class ClusterSalvage {
   private static final Set<String> READING =
       Set.of(Reason.STARTING.code(), Reason.JOURNAL_LOADING.code());
 
-  private final LossConsent.Local local;
+  private final LossConsent local;
   private final StoreTrust trust;
   private final OtherMembers members;
   private final SyncContext context;
@@ -57,10 +53,10 @@ final class ClusterSalvage {
   private final Map<Wallet, Long> progress = new ConcurrentHashMap<>();
 
   /** Begins a consent whose steps may take {@code time} together. */
-  ClusterSalvage(LossConsent.Local local, OtherMembers members, Duration time) {
+  ClusterSalvage(LossConsent local, Duration time) {
     this.local = local;
     this.trust = local.trust();
-    this.members = members;
+    this.members = local.members();
     this.context = members.context();
     this.patience = new Patience(context, time);
   }
@@ -68,10 +64,7 @@ final class ClusterSalvage {
   /** Waits until this node knows whether its journal is damaged. */
   void awaitOwnReading() {
     awaitOwn(
-        () ->
-            trust.current().isDamaged()
-                || !(local.gate().state() instanceof GateState.Unavailable closed
-                    && closed.reason() == Reason.JOURNAL_LOADING),
+        () -> trust.current().isDamaged() || !local.gate().isClosedFor(Reason.JOURNAL_LOADING),
         "this node is still reading its journal");
   }
 
@@ -115,7 +108,7 @@ final class ClusterSalvage {
     }
     damaged.forEach((peer, loss) -> members.losses().acceptDamage(peer.wallet(), loss));
     // Data that was merged during a member's debt does not count towards catching up.
-    ask(
+    members.ask(
         exchangeReports(damaged.keySet()),
         (secret, peer) -> members.repair().copyFrom(secret, peer),
         REPORT_TIME);
@@ -144,7 +137,7 @@ final class ClusterSalvage {
   /** The status is not signed, but a forged one can only delay the consent or hide a member. */
   private List<Peer> stillReading(List<Peer> peers) {
     Set<Peer> reading = ConcurrentHashMap.newKeySet();
-    ask(
+    members.ask(
         peers,
         (secret, peer) ->
             context.transport().status(peer).thenApply(s -> isReading(s) && reading.add(peer)),
@@ -176,7 +169,8 @@ final class ClusterSalvage {
   private boolean isCompared(Peer peer) {
     return !exchangeReports(List.of(peer)).isEmpty()
         && !members.losses().hasUnreadDamage(peer.wallet())
-        && !ask(
+        && !members
+            .ask(
                 List.of(peer),
                 (secret, same) -> members.repair().copyTo(secret, same, patience::hasTime),
                 patience.left())
@@ -190,7 +184,7 @@ final class ClusterSalvage {
   }
 
   private List<Peer> exchangeReports(Collection<Peer> peers) {
-    return ask(
+    return members.ask(
         peers,
         (secret, peer) ->
             members
@@ -198,23 +192,6 @@ final class ClusterSalvage {
                 .exchangeReports(peer, secret)
                 .thenAccept(report -> progress.put(peer.wallet(), ProcessWatch.progressIn(report))),
         REPORT_TIME);
-  }
-
-  /** Returns the peers with which {@code call} has succeeded within {@code time}. */
-  private List<Peer> ask(
-      Collection<Peer> peers,
-      BiFunction<VerifiedSecret, Peer, CompletableFuture<?>> call,
-      Duration time) {
-    Set<Peer> answered = ConcurrentHashMap.newKeySet();
-    CompletableFuture<?>[] calls =
-        local.gate().lastVerifiedSecret().stream()
-            .flatMap(
-                secret ->
-                    peers.stream()
-                        .map(peer -> call.apply(secret, peer).thenRun(() -> answered.add(peer))))
-            .toArray(CompletableFuture<?>[]::new);
-    Waits.atMost(time, CompletableFuture.allOf(calls), context.scheduler());
-    return peers.stream().filter(answered::contains).toList();
   }
 
   private void await(BooleanSupplier step, LongSupplier advance, String otherwise) {

@@ -241,6 +241,11 @@ public final class Gate {
     return currentStatus().verified() instanceof Serving;
   }
 
+  /** Returns whether the gate is closed for one of {@code reasons}. */
+  public boolean isClosedFor(Reason... reasons) {
+    return state() instanceof Unavailable closed && List.of(reasons).contains(closed.reason());
+  }
+
   /** Whether an operator holds the gate closed, with or without another reason. */
   public boolean isDrained() {
     return status.get().isDrained();

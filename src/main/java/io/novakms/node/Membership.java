@@ -33,11 +33,6 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied, long
   /** Since the node last opened, the registry has listed other members without it. */
   static final long INTERRUPTED = -1;
 
-  /** Creates a membership whose registration is unknown. */
-  Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
-    this(lastMs, phase, usedMs, isEmptied, UNKNOWN);
-  }
-
   Membership withRegistration(long next) {
     return new Membership(lastMs, phase, usedMs, isEmptied, next);
   }
@@ -184,17 +179,16 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied, long
         throw new IllegalArgumentException("a later release wrote it");
       }
       // Former releases wrote two words, or four.
-      Membership found =
-          words.length == 2
-              ? new Membership(lastMs, phase, lastMs, false)
-              : new Membership(
-                  lastMs, phase, Long.parseLong(words[2]), Boolean.parseBoolean(words[3]));
+      long usedMs = words.length == 2 ? lastMs : Long.parseLong(words[2]);
+      boolean isEmptied = words.length > 2 && Boolean.parseBoolean(words[3]);
       formerWriter =
           words.length > WALLET_AT ? Optional.of(new Wallet(words[WALLET_AT])) : Optional.empty();
       isOfOther = formerWriter.filter(wallet -> !wallet.equals(self.get())).isPresent();
-      return words.length > REGISTRATION_AT && !isOfOther
-          ? found.withRegistration(Long.parseLong(words[REGISTRATION_AT]))
-          : found;
+      long registration =
+          words.length > REGISTRATION_AT && !isOfOther
+              ? Long.parseLong(words[REGISTRATION_AT])
+              : UNKNOWN;
+      return new Membership(lastMs, phase, usedMs, isEmptied, registration);
     }
 
     private boolean isNear(long oneMs, long otherMs) {

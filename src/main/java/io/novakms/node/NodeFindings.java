@@ -11,6 +11,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.node.JournalSnapshot.State;
 import io.novakms.peer.PeerKind;
+import io.novakms.store.StoreTotals;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -146,7 +147,7 @@ public final class NodeFindings {
                 lookups(node, now),
                 legacyMembers(now, config.secret()),
                 outdatedMembers(now.cluster()),
-                store(now.store(), config.store().maxValueBytes()),
+                store(now.store(), config.store()),
                 DEV_IDENTITY.onlyIf(showsDevIdentity),
                 NO_CUSTODIANS.onlyIf(needsCustodians))
             .flatMap(Optional::stream);
@@ -316,12 +317,12 @@ public final class NodeFindings {
   }
 
   /** A store counts as full once a value of the maximum size no longer fits. */
-  private static Optional<Finding> store(StoreSnapshot store, int maxValueBytes) {
+  private static Optional<Finding> store(StoreTotals store, KmsConfig.Store limits) {
     long used = store.bytes() - store.historyBytes() + store.formerBytes();
-    long percent = PERCENT * used / store.mostBytes();
-    long free = Math.max(0, store.mostBytes() - used);
+    long percent = PERCENT * used / limits.maxStoreBytes();
+    long free = Math.max(0, limits.maxStoreBytes() - used);
     Finding finding =
-        free < (long) maxValueBytes + RECORD_OVERHEAD_BYTES
+        free < (long) limits.maxValueBytes() + RECORD_OVERHEAD_BYTES
             ? Finding.critical(
                 "store_full",
                 "The store is full: " + free / BYTES_PER_KIB + " KiB are left.",

@@ -130,7 +130,8 @@ public final class NodeObserver {
         secret.handovers().snapshot(),
         node.heartbeat().alive(),
         node.heartbeat().history(),
-        StoreSnapshot.of(data.store()),
+        data.store().totals(),
+        data.store().feed().head(),
         journal(),
         cluster(members));
   }

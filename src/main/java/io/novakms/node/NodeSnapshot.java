@@ -8,6 +8,7 @@ import io.novakms.registry.Member;
 import io.novakms.secret.SecretStanding;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.rotation.RotationStatus;
+import io.novakms.store.StoreTotals;
 import io.novakms.tee.TeeIdentity;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,8 @@ import java.util.Optional;
  * @param handover what this node runs, and which other images may have the secret
  * @param isAlive whether ticks still come to an end
  * @param ticks the latest ticks that came to an end, oldest first
- * @param store what is stored
+ * @param store the store's running totals, which follow later changes
+ * @param changes the sequence number of the latest change in the store's feed
  * @param journal what is on its disk
  * @param cluster the other members
  */
@@ -51,7 +53,8 @@ public record NodeSnapshot(
     HandoverSnapshot handover,
     boolean isAlive,
     List<TickReport> ticks,
-    StoreSnapshot store,
+    StoreTotals store,
+    long changes,
     JournalSnapshot journal,
     ClusterSnapshot cluster) {
   /** Takes a copy that can't change. */

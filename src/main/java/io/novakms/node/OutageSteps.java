@@ -4,8 +4,8 @@ import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 
 /**
- * The calls with which a {@link NodeTick} keeps the node ready for an outage of the chain. {@link
- * OutageReadiness} implements them. Each returns in bounded time.
+ * The calls with which a {@link NodeTick} keeps the node ready for an outage of the chain. {@code
+ * GraceGraph} implements them. Each returns in bounded time.
  */
 public interface OutageSteps {
   /** Probes the peers if the chain is unreachable, and notes that a read of the chain begins. */

@@ -85,23 +85,15 @@ public final class AppAuthorizer {
   private final LongAdder misses = new LongAdder();
 
   /**
-   * An authorizer with nothing kept.
+   * Creates an authorizer with empty caches.
    *
    * @param directory the registry
    * @param ttl how long a permission counts
+   * @param retention how long an expired permission is remembered; see {@link #recent}
    * @param patience how long a call waits for the registry; a quarter more is allowed for the queue
-   * @param ticker measures both
-   * @param scheduler runs the readings, and waits for them
-   */
-  public AppAuthorizer(
-      AppDirectory directory, Duration ttl, Duration patience, Ticker ticker, Scheduler scheduler) {
-    this(directory, ttl, Duration.ZERO, patience, () -> 1, ticker, scheduler);
-  }
-
-  /**
-   * As above, and remembers an expired permission for {@code retention}; see {@link #recent}.
-   *
    * @param members returns the number of the cluster's members
+   * @param ticker measures these times
+   * @param scheduler runs the readings, and waits for them
    */
   public AppAuthorizer(
       AppDirectory directory,

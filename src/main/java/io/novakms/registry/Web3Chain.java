@@ -396,9 +396,8 @@ public final class Web3Chain
 
   @Override
   public Optional<ActiveApp> ownerIfActive(AppId app) {
-    OwnerPlan plan = new OwnerPlan(apps, app);
-    Reading reading = reads.read(plan);
-    Optional<ActiveApp> owner = plan.judge(reading.answers());
+    Reading reading = reads.read(_ -> new LinkedHashSet<>(Enrollment.reads(apps, app)));
+    Optional<ActiveApp> owner = AppsPlan.ifActive(apps, app, reading.answers());
     // An app that an earlier state lacks may exist in the newest.
     if (owner.isEmpty() && reading.doubt().isPresent()) {
       throw new ChainException(reading.doubt().get());

@@ -53,7 +53,7 @@ final class BackupGraph {
     WriteConcern concern = node.config.writes().concern();
     this.outage =
         new OutageComparison(
-            context, peers.processFence, replication.intake, claims, random, grace::report);
+            context, peers.processFence, replication.intake, claims, random, grace.reads::report);
     this.preparation =
         new BackupPreparation(
             new BackupPreparation.Local(

@@ -12,7 +12,6 @@ import io.novakms.keys.apps.FirstRotation;
 import io.novakms.keys.apps.RemovalUpkeep;
 import io.novakms.keys.apps.Removals;
 import io.novakms.model.Reason;
-import io.novakms.node.GateState;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
@@ -120,15 +119,10 @@ final class KeyGraph {
    */
   private boolean awaitsRecords(VerifiedSecret secret) {
     return !pull.isComplete(secret.hash())
-        && (isLoading()
+        && (node.gate.isClosedFor(Reason.STARTING, Reason.JOURNAL_LOADING)
             || node.members.current().wallets().stream()
                 .flatMap(member -> health.of(member).flatMap(Probe::status).stream())
                 .anyMatch(PeerStatus::servesPeers));
-  }
-
-  private boolean isLoading() {
-    return node.gate.state() instanceof GateState.Unavailable closed
-        && (closed.reason() == Reason.STARTING || closed.reason() == Reason.JOURNAL_LOADING);
   }
 
   /** Starts the periodic work of a tick that has opened the gate, and waits for nothing. */

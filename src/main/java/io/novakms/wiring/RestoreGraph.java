@@ -20,16 +20,16 @@ public final class RestoreGraph {
       PeerGraph peers,
       ReplicationGraph replication,
       OpeningGraph opening) {
-    LossConsent.Local local =
-        new LossConsent.Local(opening.trust, opening.journal, node.gate, tick.maintenance);
     OtherMembers members =
         new OtherMembers(
             peers.context,
             node.members::current,
+            node.gate::lastVerifiedSecret,
             opening.process,
             peers.processFence.losses(),
             replication.repair);
-    this.consent = new LossConsent(local, members);
+    this.consent =
+        new LossConsent(opening.trust, opening.journal, node.gate, tick.maintenance, members);
     this.restore = new ClusterRestore(consent);
   }
 }

@@ -87,7 +87,13 @@ public record ScratchParts(
             new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),
         RateLimits.unlimited(ticker),
         new AppAuthorizer(
-            directory, Duration.ofSeconds(1), config.chain().timeout(), ticker, world.scheduler()),
+            directory,
+            Duration.ofSeconds(1),
+            Duration.ZERO,
+            config.chain().timeout(),
+            () -> 1,
+            ticker,
+            world.scheduler()),
         store,
         new ReplicatedWrites(
             pushToNobody(node, context, secret, store),

@@ -4,7 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.handover.Handovers;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Reason;
-import io.novakms.node.GateState;
+import io.novakms.node.NodeObserver;
 import io.novakms.node.SecretSteps;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
@@ -46,7 +46,7 @@ public class SecretBean implements SecretSteps {
   private static final Duration HOLDER_SEARCH = Duration.ofSeconds(4);
 
   @Produces @Singleton final SecretChoice choice;
-  final SecretContinuity continuity;
+  final NodeObserver.Secret facts;
   final SecondHolder secondHolder;
   final Predicate<VerifiedSecret> isNew;
   private final LocalGraph node;
@@ -54,6 +54,7 @@ public class SecretBean implements SecretSteps {
   private final RotationGraph rotation;
   private final Custody custody;
   private final Handovers handovers;
+  private final SecretContinuity continuity;
   private final HolderSearch holders;
   private final MasterSecretReconciler reconciler;
   private final OriginExchange origins;
@@ -95,6 +96,13 @@ public class SecretBean implements SecretSteps {
         journal ->
             rotation.member.watch(
                 () -> node.listings.orElseThrow().call(journal::spaceMissingForRewrite)));
+    this.facts =
+        new NodeObserver.Secret(
+            secret.holder::status, continuity::standing, rotation.rotations::status, handovers);
+    node.metrics.watch(
+        registry.apps, secret.holder::extractions, secret.holder::dataKeys, node.tee);
+    node.metrics.watch(custody);
+    node.metrics.watch(handovers);
   }
 
   @Override
@@ -148,13 +156,8 @@ public class SecretBean implements SecretSteps {
             node.listings.orElseThrow(),
             node.members::current,
             holders,
-            this::journalNeedsConsent);
+            () -> node.gate.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT));
     return new InterruptedCommit(rotation.ticks, rotation.candidates, parts, node.ticker);
-  }
-
-  private boolean journalNeedsConsent() {
-    return node.gate.state() instanceof GateState.Unavailable closed
-        && closed.reason() == Reason.JOURNAL_NEEDS_CONSENT;
   }
 
   private boolean reportsSecret(Peer peer) {

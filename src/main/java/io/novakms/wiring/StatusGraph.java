@@ -33,7 +33,7 @@ public final class StatusGraph {
       BackupGraph files,
       RegistryBean registry,
       TickBean tick,
-      SecretStatusGraph secret,
+      SecretBean secret,
       SyncBean sync,
       PeerGraph peers,
       ReplicationGraph replication,

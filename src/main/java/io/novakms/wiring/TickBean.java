@@ -47,7 +47,7 @@ public class TickBean implements OperatorSteps {
         new SettingsReload(node.settings, access.audit::write, node.scheduler, node.ticker);
     NodeTick.Parts parts =
         new NodeTick.Parts(
-            registry, node.tee, node.members, secret, grace.clocks, sync, grace.readiness, this);
+            registry, node.tee, node.members, secret, grace.clocks, sync, grace, this);
     NodeTick tick = new NodeTick(parts, node.config.tick().lease(), node.clock, node.ticker);
     this.heartbeat =
         new Heartbeat(

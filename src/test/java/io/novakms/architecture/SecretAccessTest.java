@@ -36,8 +36,7 @@ class SecretAccessTest {
             "wiring.PeerGraph",
             "wiring.ReplicationGraph",
             "wiring.RotationGraph",
-            "wiring.SecretBean",
-            "wiring.SecretStatusGraph");
+            "wiring.SecretBean");
   }
 
   @Test

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What outlives a restart of a node's membership. */
 class MembershipTest {
-  private static final Membership NOW = new Membership(100_000, Phase.MEMBER, 200_000, false);
+  private static final Membership NOW =
+      new Membership(100_000, Phase.MEMBER, 200_000, false, Membership.UNKNOWN);
 
   @TempDir private Path directory;
   private Membership.Store store;
@@ -39,14 +40,14 @@ class MembershipTest {
 
   @Test
   void fileIsWrittenAnewOnlyWhereItIsTooOldOrSaysSomethingElse() throws IOException {
-    store.write(new Membership(101_000, Phase.MEMBER, 201_000, false));
+    store.write(new Membership(101_000, Phase.MEMBER, 201_000, false, Membership.UNKNOWN));
     assertThat(restarted().read()).contains(NOW);
 
     for (Membership next :
         new Membership[] {
-          new Membership(101_001, Phase.MEMBER, 200_000, false),
-          new Membership(101_001, Phase.MEMBER, 201_001, false),
-          new Membership(101_001, Phase.REMOVED, 201_001, false)
+          new Membership(101_001, Phase.MEMBER, 200_000, false, Membership.UNKNOWN),
+          new Membership(101_001, Phase.MEMBER, 201_001, false, Membership.UNKNOWN),
+          new Membership(101_001, Phase.REMOVED, 201_001, false, Membership.UNKNOWN)
         }) {
       store.write(next);
       assertThat(restarted().read()).contains(next);
@@ -57,14 +58,17 @@ class MembershipTest {
   void fileOfAFormerReleaseIsRead() throws IOException {
     Files.writeString(directory.resolve("membership"), "100000 REMOVED\n");
 
-    assertThat(restarted().read()).contains(new Membership(100_000, Phase.REMOVED, 100_000, false));
+    assertThat(restarted().read())
+        .contains(new Membership(100_000, Phase.REMOVED, 100_000, false, Membership.UNKNOWN));
   }
 
   @Test
   void fileOfAReleaseWithoutAFormatIsReadAndTheNextOneNamesIt() throws IOException {
     Path released = Path.of("src/test/resources/released/membership/membership");
     Files.copy(released, directory.resolve("membership"), StandardCopyOption.REPLACE_EXISTING);
-    Membership found = new Membership(1_800_000_000_000L, Phase.REMOVED, 1_800_000_000_500L, true);
+    Membership found =
+        new Membership(
+            1_800_000_000_000L, Phase.REMOVED, 1_800_000_000_500L, true, Membership.UNKNOWN);
     assertThat(restarted().read()).contains(found);
 
     restarted().write(found);
@@ -92,7 +96,9 @@ class MembershipTest {
     Membership.Store same = restarted(Wallet.parse("ab".repeat(20)));
 
     assertThat(same.read())
-        .contains(new Membership(1_800_000_000_000L, Phase.REMOVED, 1_800_000_000_500L, true));
+        .contains(
+            new Membership(
+                1_800_000_000_000L, Phase.REMOVED, 1_800_000_000_500L, true, Membership.UNKNOWN));
     assertThat(same.isOfOtherWallet()).isFalse();
   }
 
@@ -106,7 +112,11 @@ class MembershipTest {
     assertThat(same.read())
         .contains(
             new Membership(
-                Long.parseLong(words[0]), Phase.MEMBER, Long.parseLong(words[2]), false));
+                Long.parseLong(words[0]),
+                Phase.MEMBER,
+                Long.parseLong(words[2]),
+                false,
+                Membership.UNKNOWN));
     assertThat(same.isOfOtherWallet()).isFalse();
   }
 
@@ -118,7 +128,12 @@ class MembershipTest {
 
     assertThat(restarted(frozen.wallet("a")).read())
         .contains(
-            new Membership(Long.parseLong(words[0]), Phase.MEMBER, Long.parseLong(words[2]), false)
+            new Membership(
+                    Long.parseLong(words[0]),
+                    Phase.MEMBER,
+                    Long.parseLong(words[2]),
+                    false,
+                    Membership.UNKNOWN)
                 .withRegistration(Long.parseLong(words[6])));
   }
 
@@ -147,7 +162,7 @@ class MembershipTest {
   void whatADiskDidNotTakeIsWrittenAgain() throws IOException {
     Path blocking = directory.resolve("membership.new");
     Files.createDirectories(blocking.resolve("not-empty"));
-    Membership next = new Membership(100_000, Phase.MEMBER, 200_000, true);
+    Membership next = new Membership(100_000, Phase.MEMBER, 200_000, true, Membership.UNKNOWN);
     assertThat(store.write(next)).isFalse();
     assertThat(restarted().read()).contains(NOW);
 

@@ -72,7 +72,8 @@ class AppAuthorizerTest {
   }
 
   private AppAuthorizer authorizer(Duration ttl, Duration patience, Executor executor) {
-    return new AppAuthorizer(this::find, ttl, patience, ticker, TestParts.scheduler(executor));
+    return new AppAuthorizer(
+        this::find, ttl, Duration.ZERO, patience, () -> 1, ticker, TestParts.scheduler(executor));
   }
 
   /** One that gives up at once what {@link #queue} has not done. */
@@ -179,7 +180,8 @@ class AppAuthorizerTest {
     Duration ttl = Duration.ofSeconds(4);
     List<Duration> pauses = new ArrayList<>();
     SkippedPauses scheduler = new SkippedPauses(TestParts.scheduler(Runnable::run), pauses::add);
-    authorizer = new AppAuthorizer(this::find, ttl, PATIENCE, ticker, scheduler);
+    authorizer =
+        new AppAuthorizer(this::find, ttl, Duration.ZERO, PATIENCE, () -> 1, ticker, scheduler);
     registry =
         () -> {
           ticker.advance(Duration.ofMillis(300));

@@ -40,7 +40,13 @@ class FaultyProviderTest {
 
   private final AppAuthorizer apps =
       new AppAuthorizer(
-          chain, TTL, Duration.ofSeconds(30), ticker, TestParts.scheduler(Runnable::run));
+          chain,
+          TTL,
+          Duration.ZERO,
+          Duration.ofSeconds(30),
+          () -> 1,
+          ticker,
+          TestParts.scheduler(Runnable::run));
 
   /** The chain is at block 100. Before block 96 it had neither members nor a hash. */
   FaultyProviderTest() {

@@ -53,7 +53,14 @@ class LookupSafeguardsTest {
   private final Queue<Runnable> duringWait = new ArrayDeque<>();
 
   private final AppAuthorizer authorizer =
-      new AppAuthorizer(new RecordingRegistry(), TTL, PATIENCE, ticker, new ManualScheduler());
+      new AppAuthorizer(
+          new RecordingRegistry(),
+          TTL,
+          Duration.ZERO,
+          PATIENCE,
+          () -> 1,
+          ticker,
+          new ManualScheduler());
 
   @Test
   void walletsThatDoNotFitIntoAReadingGetTheNextOne() {

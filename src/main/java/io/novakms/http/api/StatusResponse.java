@@ -13,7 +13,6 @@ import io.novakms.node.GateSnapshot;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.node.PeerSnapshot;
-import io.novakms.node.StoreSnapshot;
 import io.novakms.node.TickReport;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
@@ -22,6 +21,7 @@ import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.SecretStanding;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.rotation.Candidate;
+import io.novakms.store.StoreTotals;
 import io.novakms.tee.TeeIdentity;
 import java.net.URI;
 import java.util.Comparator;
@@ -225,7 +225,7 @@ public final class StatusResponse {
         .with("detail", step.detail());
   }
 
-  private static Facts store(StoreSnapshot store) {
+  private static Facts store(StoreTotals store) {
     return new Facts()
         .with("namespaces", store.namespaces())
         .with("total_keys", store.values())

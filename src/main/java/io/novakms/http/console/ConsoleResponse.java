@@ -19,12 +19,12 @@ import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.JournalSnapshot;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.node.ReplicationSnapshot;
-import io.novakms.node.StoreSnapshot;
 import io.novakms.node.TickReport;
 import io.novakms.node.TickReport.Outcome;
 import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.signing.Signable.Kind;
+import io.novakms.store.StoreTotals;
 import io.novakms.tee.TeeIdentity;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,7 +53,7 @@ final class ConsoleResponse {
         .with("master_secret", StatusResponse.secret(now))
         .with("ticks", ticks(now, config.tick().interval()))
         .with("chain", StatusResponse.chain(now))
-        .with("data_store", store(now.store(), config.store().maxAppBytes()))
+        .with("data_store", store(now, config.store()))
         .with("journal", journal(now.journal()))
         .with("replication", MembershipFacts.addTo(replication(now.replication()), now))
         .with("signatures", signatures(metrics.signatures()))
@@ -106,18 +106,19 @@ final class ConsoleResponse {
         .with("detail", failed.map(step -> DisplayText.cause(step.detail())));
   }
 
-  private static Facts store(StoreSnapshot store, long maxAppBytes) {
+  private static Facts store(NodeSnapshot now, KmsConfig.Store limits) {
+    StoreTotals store = now.store();
     return new Facts()
         .with("namespaces", store.namespaces())
         .with("keys", store.values())
         .with("tombstones", store.tombstones())
         .with("bytes", store.bytes())
         .with("history_bytes", store.historyBytes())
-        .with("max_bytes", store.mostBytes())
-        .with("max_app_bytes", maxAppBytes)
+        .with("max_bytes", limits.maxStoreBytes())
+        .with("max_app_bytes", limits.maxAppBytes())
         .with("set_aside_secrets", store.formerSecrets())
         .with("set_aside_bytes", store.formerBytes())
-        .with("changes", store.changes());
+        .with("changes", now.changes());
   }
 
   private static Facts journal(JournalSnapshot now) {

@@ -169,7 +169,8 @@ public final class JsonRpc implements AutoCloseable {
     if (!parts.isEmpty()) {
       batches.add(post(parts.get(0)));
     }
-    others.forEach(other -> batches.add(await(other)));
+    // Each request has its own time-out; this one is for a request that never starts.
+    others.forEach(other -> batches.add(await(other, timeout.multipliedBy(2))));
     return Batch.of(batches);
   }
 
@@ -231,10 +232,9 @@ public final class JsonRpc implements AutoCloseable {
     }
   }
 
-  private Batch await(CompletableFuture<Batch> part) {
+  private <T> T await(CompletableFuture<T> work, Duration limit) {
     try {
-      // Each request has its own time-out; this one is for a request that never starts.
-      return scheduler.await(part, timeout.multipliedBy(2));
+      return scheduler.await(work, limit);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ChainException known ? known : failed(e.getCause());
     } catch (TimeoutException e) {
@@ -300,12 +300,7 @@ public final class JsonRpc implements AutoCloseable {
     CompletableFuture<Void> over = new CompletableFuture<>();
     Scheduler.Task task = scheduler.after(time, () -> over.complete(null));
     try {
-      scheduler.await(over, time.plus(timeout));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw interrupted(e);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new ChainException("this node is too busy to ask the chain", e);
+      await(over, time.plus(timeout));
     } finally {
       task.cancel();
     }

@@ -146,7 +146,9 @@ class RemovalsTest {
         new AppAuthorizer(
             reader,
             minute,
+            Duration.ZERO,
             minute,
+            () -> 1,
             new ManualTicker(),
             TestParts.scheduler(ForkJoinPool.commonPool()));
 
