@@ -33,10 +33,6 @@ public final class AbsenceMutants implements Callable<String> {
                 new Mutant.Edit(
                     "sync/read/Poll.java",
                     "return quorum.isReached(members, others.size() + 1);",
-                    "return true;"),
-                new Mutant.Edit(
-                    "sync/read/Poll.java",
-                    "return members.size() >= new Majority(others.size() + 1).size();",
                     "return true;"))));
   }
 

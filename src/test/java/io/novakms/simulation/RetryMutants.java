@@ -48,8 +48,8 @@ public final class RetryMutants implements Callable<String> {
         mutant(
             "clocks: a write counts at a member that had a later record",
             "sync/push/PendingWrite.java",
-            "heeds && !ignoresObjections",
-            "false"),
+            "!heeds || ignoresObjections",
+            "true"),
         mutant(
             "clocks: each node goes by its own clock",
             "peer/ClusterClock.java",
