@@ -8,7 +8,6 @@ import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
@@ -64,17 +63,13 @@ public sealed class ClusterOptions extends CommandPart permits PinnedClusterOpti
     return Optional.ofNullable(authorities).or(() -> settings().authorities());
   }
 
-  /** Returns the providers of a cluster whose settings file does not exist yet. */
-  List<URI> providersWithoutFile() {
+  /** Takes the settings from the options and the environment, and returns the file to create. */
+  Path newFile() {
     if (rpc.isEmpty() && shell().variable("NODE_URL").isEmpty()) {
       throw new ToolException("--rpc is needed");
     }
-    return ClusterSettings.of(Optional.empty(), rpc, shell().environment()).providers();
-  }
-
-  /** As {@link #authorities}, for a cluster whose settings file does not exist yet. */
-  Optional<Path> authoritiesWithoutFile() {
-    return Optional.ofNullable(authorities).or(() -> shell().path("KMS_CA_FILE"));
+    settings = ClusterSettings.of(Optional.empty(), rpc, shell().environment());
+    return file().orElseThrow(() -> new ToolException("--settings is needed"));
   }
 
   /** Opens the chain's provider. The caller closes it. */

@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import io.novakms.tool.Terminal;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -37,5 +39,14 @@ public abstract class CommandPart {
   /** Reports progress or a warning on standard error. */
   protected final void progress(String text) {
     output().progress(text);
+  }
+
+  /** Returns the terminal at which the registry's owner unlocks a key and agrees to a change. */
+  protected final Terminal ownerTerminal(Supplier<char[]> password, boolean hasAgreed) {
+    return new Terminal(
+        output().report(),
+        shell().err(),
+        password,
+        () -> hasAgreed || input().confirms("Send this?"));
   }
 }

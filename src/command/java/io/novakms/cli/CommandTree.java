@@ -9,6 +9,7 @@ import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.RunCommand;
 import io.novakms.cli.app.SignCommand;
 import io.novakms.cli.audit.AuditCommand;
+import io.novakms.cli.custodian.CustodianCommand;
 import io.novakms.cli.enclave.CompareEnclavesCommand;
 import io.novakms.cli.keys.KeyCommand;
 import io.novakms.cli.keys.PolicyCommand;

@@ -1,7 +1,6 @@
 package io.novakms.cli;
 
 import io.novakms.caller.CallException;
-import io.novakms.custodian.UnknownOutcomeException;
 import io.novakms.model.KmsException;
 import io.novakms.tool.StandardStreams;
 import io.novakms.tool.ToolException;
@@ -29,7 +28,6 @@ public enum ExitCode {
     return switch (e) {
       case CommandException known -> known.code();
       case CallException call -> ofCall(call);
-      case UnknownOutcomeException _ -> UNAVAILABLE;
       case KmsException failure when failure.kind() == KmsException.Kind.UNAVAILABLE -> UNAVAILABLE;
       case ToolException _, KmsException _ -> FAILED;
       default -> INTERNAL;

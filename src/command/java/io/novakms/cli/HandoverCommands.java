@@ -4,12 +4,11 @@ import static io.novakms.tool.Checks.require;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
-import io.novakms.registrar.RegistryCommands;
+import io.novakms.registrar.Handover;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The options and help of the {@code registry} commands that change an owner. */
 final class HandoverCommands {
@@ -39,21 +38,21 @@ final class HandoverCommands {
         paramLabel = "ID",
         description =
             "Move only this app, at once. Its owner sets its secrets unless it has named admins.")
-    private AppId app;
+    private Optional<AppId> app;
 
     @Option(names = "--cancel", description = "Withdraw the offers that were not accepted yet.")
     private boolean cancel;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
+    protected ExitCode run() {
       if (cancel) {
         require(
-            app == null && receiver == null,
+            app.isEmpty() && receiver == null,
             "--cancel withdraws all offers, and takes neither ADDRESS nor --app");
-        return commands.cancelTransfer();
+        return asOwner(owner -> new Handover(owner, new AdminProbe(cluster)).cancel());
       }
       require(receiver != null, "ADDRESS is needed");
-      return commands.transfer(receiver, Optional.ofNullable(app), new AdminProbe(cluster));
+      return asOwner(owner -> new Handover(owner, new AdminProbe(cluster)).transfer(receiver, app));
     }
   }
 
@@ -67,8 +66,8 @@ final class HandoverCommands {
       footer = "  nova-kms registry accept --key new-owner.json")
   static final class Accept extends RegistryCommand.Change {
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.accept();
+    protected ExitCode run() {
+      return asOwner(owner -> new Handover(owner, new AdminProbe(cluster)).accept());
     }
   }
 }

@@ -151,7 +151,7 @@ public final class Input {
    *
    * @throws ToolException if there is no terminal
    */
-  boolean confirms(String question) {
+  public boolean confirms(String question) {
     return shell
         .prompt()
         .orElseThrow(() -> new ToolException("There is no terminal to confirm at. Add --yes"))

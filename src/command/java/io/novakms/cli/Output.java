@@ -1,6 +1,7 @@
 package io.novakms.cli;
 
 import io.novakms.tool.Terminal;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,11 @@ public record Output(Shell shell, boolean isJson) {
     List<List<String>> rows = new ArrayList<>();
     json.properties().forEach(field -> rows.add(List.of(field.getKey(), text(field.getValue()))));
     result(json, () -> table(rows));
+  }
+
+  /** Returns the stream for text that is printed as a command runs, even with {@code --json}. */
+  public PrintStream report() {
+    return isJson ? shell.err() : shell.out();
   }
 
   /** Prints one line of text. */

@@ -8,7 +8,7 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.NewInstance;
 import io.novakms.registrar.RegisterOptions;
-import io.novakms.registrar.RegistryCommands;
+import io.novakms.registrar.Registrations;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms registry register}: its options, and the reading of identity files. */
 @Command(
@@ -88,20 +87,21 @@ final class RegisterCommand extends RegistryCommand.Change {
   private boolean force;
 
   @Override
-  ObjectNode run(RegistryCommands commands) {
+  protected ExitCode run() {
     if (asNode && app.isPresent()) {
       throw new ToolException("--as-node can't be combined with --app");
     }
     RegisterOptions options = new RegisterOptions(asNode, version, ifNew, force);
     if (identities != null) {
       List<NewInstance> instances = readIdentities();
-      return commands.onApp(app, registry -> registry.register(instances, options));
+      return asOwner(owner -> new Registrations(owner, app).register(instances, options));
     }
     if (node != null) {
-      return commands.onApp(app, registry -> registry.registerNode(node, url, options));
+      return asOwner(owner -> new Registrations(owner, app).registerNode(node, url, options));
     }
     Optional<TeePublicKey> key = parsed("--tee-pubkey", teePubkey, TeePublicKey::parse);
-    return commands.onApp(app, one -> one.registerWallet(instanceWallet, key, url, options));
+    return asOwner(
+        owner -> new Registrations(owner, app).registerWallet(instanceWallet, key, url, options));
   }
 
   private List<NewInstance> readIdentities() {

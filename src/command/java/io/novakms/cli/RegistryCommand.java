@@ -6,26 +6,28 @@ import io.novakms.config.TypedAddress;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
-import io.novakms.registrar.DeployOptions;
+import io.novakms.registrar.AppBinding;
+import io.novakms.registrar.AppCatalog;
+import io.novakms.registrar.Deployment;
 import io.novakms.registrar.Ether;
-import io.novakms.registrar.OwnerOptions;
+import io.novakms.registrar.Handover;
+import io.novakms.registrar.HashReset;
+import io.novakms.registrar.Owner;
 import io.novakms.registrar.Registrations;
-import io.novakms.registrar.RegistryCommands;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.Terminal;
-import io.novakms.tool.ToolException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.ObjectNode;
 
-/** {@code nova-kms registry}: the options and help of {@link RegistryCommands}. */
+/** {@code nova-kms registry}: the options and help of the package {@code registrar}. */
 @Command(
     name = "registry",
     description = {
@@ -57,55 +59,47 @@ final class RegistryCommand {
   static final String APP = "The app's id. Default: the KMS's own app.";
   static final String URL = "The URL at which others reach the node. Default: --node.";
   static final String FORCE = "Go on even if another member has the same URL.";
-  private static final String YES = "Do not ask for confirmation.";
   private static final String UNLINKED =
       "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
 
-  /** Runs one operation. */
+  /** An operation on the cluster's contracts. */
   abstract static class Operation extends Subcommand {
-    /** Does the work, and returns its result for programs. */
-    abstract ObjectNode run(Terminal terminal);
-
-    /** Returns the value of {@code --password-file}. */
-    Optional<Path> passwordFile() {
-      return Optional.empty();
-    }
-
-    @Override
-    protected final ExitCode run() {
-      ObjectNode result = run(CommandTerminal.ofOwner(this, passwordFile(), () -> {}));
-      output().result(result, () -> {});
-      return ExitCode.okIf(!RegistryCommands.isUnfinished(result));
-    }
-  }
-
-  /** An operation on an existing cluster. */
-  abstract static class OnCluster extends Operation {
     @Mixin ClusterOptions cluster;
 
-    /** Calls the operation with this command's options. */
-    abstract ObjectNode run(RegistryCommands commands);
-
-    @Override
-    final ObjectNode run(Terminal terminal) {
-      return run(new RegistryCommands(terminal, ownerOptions(), cluster.settings()));
+    /** Opens the chain. An operation that only reads has no key, and so asks for no password. */
+    Owner openOwner() {
+      Terminal terminal = ownerTerminal(() -> new char[0], false);
+      return new Owner(
+          terminal, cluster.settings(), cluster.authorities(), Optional.empty(), Optional.empty());
     }
 
-    OwnerOptions ownerOptions() {
-      return new OwnerOptions(Optional.empty(), Optional.empty(), cluster.authorities(), false);
+    /** Does {@code work}, and prints its result for programs. */
+    final ExitCode asOwner(Consumer<Owner> work) {
+      try (Owner owner = openOwner()) {
+        work.accept(owner);
+        owner.saveBatch();
+        output().result(owner.result(), () -> {});
+        return ExitCode.okIf(!Handover.isUnfinished(owner.result()));
+      }
     }
   }
 
-  /** An operation that sends transactions to the contracts of an existing cluster. */
-  abstract static class Sending extends OnCluster {
+  /** An operation that sends transactions. */
+  abstract static class Sending extends Operation {
     @Mixin WalletOptions wallet;
 
-    @Option(names = "--yes", description = YES)
-    boolean yes;
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
 
     @Override
-    final Optional<Path> passwordFile() {
-      return wallet.passwordFile();
+    Owner openOwner() {
+      return openOwner(wallet.file(), Optional.empty());
+    }
+
+    final Owner openOwner(Optional<Path> key, Optional<Path> safeBatch) {
+      Terminal terminal =
+          ownerTerminal(() -> wallet.password(WalletOptions.PASSWORD_VARIABLE), yes);
+      return new Owner(terminal, cluster.settings(), cluster.authorities(), key, safeBatch);
     }
   }
 
@@ -117,12 +111,11 @@ final class RegistryCommand {
         description =
             "Send nothing, and write a new file that Safe's Transaction Builder imports."
                 + " NOVA_KMS_KEY_FILE is ignored.")
-    private Path safeBatch;
+    private Optional<Path> safeBatch;
 
     @Override
-    final OwnerOptions ownerOptions() {
-      Optional<Path> key = safeBatch == null ? wallet.file() : wallet.typedFile();
-      return new OwnerOptions(key, Optional.ofNullable(safeBatch), cluster.authorities(), yes);
+    final Owner openOwner() {
+      return openOwner(safeBatch.isEmpty() ? wallet.file() : wallet.typedFile(), safeBatch);
     }
   }
 
@@ -130,7 +123,7 @@ final class RegistryCommand {
       name = "new-key",
       description = "Create an encrypted Ethereum key store, and print its address.",
       footer = "  nova-kms registry new-key owner.json")
-  static final class NewKey extends Operation {
+  static final class NewKey extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "The file to create.")
     private Path file;
 
@@ -140,21 +133,15 @@ final class RegistryCommand {
         description =
             "A file with the password, or - for standard input. Default: KMS_OWNER_PASSWORD, else"
                 + " a prompt.")
-    private Path passwordFile;
+    private Optional<Path> passwordFile;
 
     @Override
-    Optional<Path> passwordFile() {
-      return Optional.ofNullable(passwordFile);
-    }
-
-    @Override
-    ObjectNode run(Terminal terminal) {
-      Wallet wallet =
-          new OwnerKeyFile(file, CryptoProviders.available())
-              .create(terminal.newPassword())
-              .wallet();
-      terminal.out().println(wallet);
-      return Output.object().put("wallet", wallet.address());
+    protected ExitCode run() {
+      char[] password = input().newPassword(passwordFile, WalletOptions.PASSWORD_VARIABLE);
+      Wallet wallet = new OwnerKeyFile(file, CryptoProviders.available()).create(password).wallet();
+      output().report().println(wallet);
+      output().result(Output.object().put("wallet", wallet.address()), () -> {});
+      return ExitCode.OK;
     }
   }
 
@@ -170,12 +157,7 @@ final class RegistryCommand {
         "  nova-kms registry deploy --rpc https://rpc.example.org --app-registry 0x0f68...4cc8"
             + " --settings cluster.env --key owner.json"
       })
-  static final class Deploy extends Operation {
-    @Mixin private ClusterOptions cluster;
-    @Mixin private WalletOptions wallet;
-
-    @Option(names = "--yes", description = YES)
-    private boolean yes;
+  static final class Deploy extends Sending {
 
     @Option(
         names = "--app-registry",
@@ -193,22 +175,9 @@ final class RegistryCommand {
     private boolean unlinked;
 
     @Override
-    Optional<Path> passwordFile() {
-      return wallet.passwordFile();
-    }
-
-    @Override
-    ObjectNode run(Terminal terminal) {
-      DeployOptions plan =
-          new DeployOptions(
-              cluster.providersWithoutFile(),
-              cluster.file().orElseThrow(() -> new ToolException("--settings is needed")),
-              registry,
-              app,
-              unlinked);
-      OwnerOptions owner =
-          new OwnerOptions(wallet.file(), Optional.empty(), cluster.authoritiesWithoutFile(), yes);
-      return RegistryCommands.deploy(terminal, owner, plan);
+    protected ExitCode run() {
+      Path file = cluster.newFile();
+      return asOwner(owner -> new Deployment(owner, file, registry, app, unlinked).run());
     }
   }
 
@@ -224,8 +193,8 @@ final class RegistryCommand {
     private boolean unlinked;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.setApp(app, unlinked, cluster.file());
+    protected ExitCode run() {
+      return asOwner(owner -> new AppBinding(owner, unlinked).run(app, cluster.file()));
     }
   }
 
@@ -262,9 +231,9 @@ final class RegistryCommand {
     private boolean force;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
+    protected ExitCode run() {
       Optional<byte[]> image = parsed("--measurement", measurement, Measurements::codeMeasurement);
-      return commands.onApp(app, registry -> registry.enroll(name, image, newApp, force));
+      return asOwner(owner -> new Registrations(owner, app).enroll(name, image, newApp, force));
     }
   }
 
@@ -283,8 +252,8 @@ final class RegistryCommand {
     private boolean force;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.onApp(Optional.empty(), registry -> registry.update(node, url, force));
+    protected ExitCode run() {
+      return asOwner(owner -> new Registrations(owner, Optional.empty()).update(node, url, force));
     }
   }
 
@@ -297,8 +266,8 @@ final class RegistryCommand {
     private Wallet instance;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.onApp(Optional.empty(), registry -> registry.remove(instance));
+    protected ExitCode run() {
+      return asOwner(owner -> new Registrations(owner, Optional.empty()).remove(instance));
     }
   }
 
@@ -311,8 +280,8 @@ final class RegistryCommand {
       footer = "  nova-kms registry reset-hash --key owner.json")
   static final class ResetHash extends Change {
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.resetHash();
+    protected ExitCode run() {
+      return asOwner(owner -> new HashReset(owner).withoutRotation());
     }
   }
 
@@ -320,13 +289,13 @@ final class RegistryCommand {
       name = "list",
       description = "Show the contracts and all instances of an app.",
       footer = {"  nova-kms registry list", "  nova-kms registry list --app 2 --json"})
-  static final class Listing extends OnCluster {
+  static final class Listing extends Operation {
     @Option(names = "--app", paramLabel = "ID", description = APP)
     private Optional<AppId> app;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.onApp(app, Registrations::list);
+    protected ExitCode run() {
+      return asOwner(owner -> new Registrations(owner, app).list());
     }
   }
 
@@ -337,13 +306,13 @@ final class RegistryCommand {
         "With --json, it includes the instances' keys, and is the input of import."
       },
       footer = {"  nova-kms registry apps", "  nova-kms registry apps --json > apps.json"})
-  static final class Apps extends OnCluster {
+  static final class Apps extends Operation {
     @Option(names = "--app", paramLabel = "ID", description = "Show only this app.")
     private Optional<AppId> app;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.apps(app);
+    protected ExitCode run() {
+      return asOwner(owner -> new AppCatalog(owner).run(app));
     }
   }
 
@@ -365,12 +334,12 @@ final class RegistryCommand {
     private Optional<AppId> app;
 
     @Override
-    ObjectNode run(RegistryCommands commands) {
+    protected ExitCode run() {
       BigInteger wei = Ether.parse(amount);
       Optional<String> named = Optional.of(recipient).filter(text -> !text.equals("all"));
       Optional<Wallet> receiver =
           parsed(recipient + " is not an address", () -> named.map(TypedAddress::parse));
-      return commands.onApp(app, registry -> registry.fund(receiver, wei));
+      return asOwner(owner -> new Registrations(owner, app).fund(receiver, wei));
     }
   }
 }

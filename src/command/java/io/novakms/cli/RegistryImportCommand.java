@@ -2,15 +2,14 @@ package io.novakms.cli;
 
 import io.novakms.cli.keys.JsonFile;
 import io.novakms.model.AppId;
-import io.novakms.registrar.OwnerOptions;
-import io.novakms.registrar.RegistryCommands;
+import io.novakms.registrar.AppExport;
+import io.novakms.registrar.AppImport;
+import io.novakms.registrar.Owner;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms registry import}. */
 @Command(
@@ -42,14 +41,13 @@ final class RegistryImportCommand extends RegistryCommand.Sending {
   private Optional<AppId> kmsApp;
 
   @Override
-  OwnerOptions ownerOptions() {
-    Optional<Path> key = dryRun ? wallet.typedFile() : wallet.file();
-    return new OwnerOptions(key, Optional.empty(), cluster.authorities(), yes);
+  Owner openOwner() {
+    return openOwner(dryRun ? wallet.typedFile() : wallet.file(), Optional.empty());
   }
 
   @Override
-  ObjectNode run(RegistryCommands commands) {
-    JsonNode export = JsonFile.read(input(), file, MAX_BYTES);
-    return commands.importApps(export, kmsApp, dryRun);
+  protected ExitCode run() {
+    AppExport export = AppExport.parse(JsonFile.read(input(), file, MAX_BYTES));
+    return asOwner(owner -> new AppImport(owner, export, kmsApp).run(dryRun));
   }
 }

@@ -1,13 +1,11 @@
 package io.novakms.cli;
 
 import io.novakms.model.AppId;
-import io.novakms.registrar.RegistryCommands;
+import io.novakms.registrar.StatusChange;
 import io.novakms.registrar.StatusCommand;
-import io.novakms.registrar.StatusOptions;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The options and help of the {@code registry} commands that change a status. */
 final class RegistryStatusCommands {
@@ -29,8 +27,8 @@ final class RegistryStatusCommands {
                 + " changed.")
     private Optional<String> version;
 
-    final StatusOptions options(boolean isForced) {
-      return new StatusOptions(app, version, isForced);
+    final ExitCode change(StatusCommand command, boolean isForced) {
+      return asOwner(owner -> new StatusChange(command, owner, app, version, isForced).run());
     }
   }
 
@@ -56,8 +54,8 @@ final class RegistryStatusCommands {
       })
   static final class Revoke extends Restriction {
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.changeStatus(StatusCommand.REVOKE, options(force));
+    protected ExitCode run() {
+      return change(StatusCommand.REVOKE, force);
     }
   }
 
@@ -75,8 +73,8 @@ final class RegistryStatusCommands {
       })
   static final class Deprecate extends Restriction {
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.changeStatus(StatusCommand.DEPRECATE, options(force));
+    protected ExitCode run() {
+      return change(StatusCommand.DEPRECATE, force);
     }
   }
 
@@ -90,8 +88,8 @@ final class RegistryStatusCommands {
       footer = "  nova-kms registry reinstate --app 2 --version v1")
   static final class Reinstate extends OfStatus {
     @Override
-    ObjectNode run(RegistryCommands commands) {
-      return commands.changeStatus(StatusCommand.REINSTATE, options(false));
+    protected ExitCode run() {
+      return change(StatusCommand.REINSTATE, false);
     }
   }
 }

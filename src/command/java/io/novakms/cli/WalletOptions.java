@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** The options that load a person's wallet. A subcommand includes them as a picocli mixin. */
 public final class WalletOptions extends CommandPart {
   /** The environment variable that may hold the password of the key file. */
-  static final String PASSWORD_VARIABLE = "KMS_OWNER_PASSWORD";
+  public static final String PASSWORD_VARIABLE = "KMS_OWNER_PASSWORD";
 
   @Option(
       names = "--key",
@@ -42,11 +42,6 @@ public final class WalletOptions extends CommandPart {
     return Optional.ofNullable(file);
   }
 
-  /** Returns the value of {@code --password-file}. */
-  Optional<Path> passwordFile() {
-    return Optional.ofNullable(passwordFile);
-  }
-
   /**
    * Loads the wallet. Asks for a password only if the file is encrypted.
    *
@@ -60,6 +55,6 @@ public final class WalletOptions extends CommandPart {
 
   /** Returns the password in {@code --password-file}, else in {@code variable}, else asks. */
   public char[] password(String variable) {
-    return input().password(passwordFile(), variable);
+    return input().password(Optional.ofNullable(passwordFile), variable);
   }
 }

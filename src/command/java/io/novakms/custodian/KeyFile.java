@@ -27,7 +27,7 @@ import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
  * 8018 with PBKDF2-HMAC-SHA256 and AES-256-CBC), in PEM (RFC 7468). {@link PrivateKeys} describes
  * the content. A P-384 key that OpenSSL wrote is read too.
  */
-record KeyFile(Path path, CryptoProviders crypto) {
+public record KeyFile(Path path, CryptoProviders crypto) {
   /** As little as a password may have. */
   static final int LEAST_PASSWORD = 12;
 
@@ -48,7 +48,7 @@ record KeyFile(Path path, CryptoProviders crypto) {
    * @throws ToolException where the file is there already or can't be written, or the password is
    *     none
    */
-  void create(PrivateKeys keys, char[] password) {
+  public void create(PrivateKeys keys, char[] password) {
     requireGood(password);
     byte[] plain = new byte[0];
     try {
@@ -66,7 +66,7 @@ record KeyFile(Path path, CryptoProviders crypto) {
    *
    * @throws ToolException where there is none, or the password is another; it says which
    */
-  PrivateKeys read(char[] password) {
+  public PrivateKeys read(char[] password) {
     PrivateKeyInfo info = decrypted(encrypted(), password);
     byte[] plain = new byte[0];
     try {

@@ -35,12 +35,12 @@ public record PrivateKeys(P384KeyPair envelope, Optional<HybridKeyPair> hybrid) 
           new ASN1ObjectIdentifier("2.25.157866242181504246362206819832190072451"));
 
   /** Returns a fresh former key. */
-  static PrivateKeys generate(CryptoProviders crypto) {
+  public static PrivateKeys generate(CryptoProviders crypto) {
     return new PrivateKeys(new P384(crypto).generate(), Optional.empty());
   }
 
   /** Returns the envelope key with a fresh hybrid key, which does not depend on it. */
-  PrivateKeys extended(CryptoProviders crypto) {
+  public PrivateKeys extended(CryptoProviders crypto) {
     return new PrivateKeys(envelope, Optional.of(new Hpke(crypto).generate()));
   }
 

@@ -1,6 +1,5 @@
 /**
- * The work of {@code nova-kms custodian}: creates a key, checks custody files, and gives a share to
- * a node.
+ * A custodian's private keys, their file, and the opening and sealing of a share.
  *
  * <p>It is not in the WAR. It may import {@code tool} and the packages below it.
  */

@@ -5,14 +5,13 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** {@code set-app}: binds a {@code KMSRegistry} to its app, which can be done only once. */
-record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked) {
+public record AppBinding(Owner owner, boolean acceptsUnlinked) {
   /** Describes an app so that its owner recognizes it. */
   static String describe(AppId app, AppListing listing) {
     return "app %s ('%s', of %s)"
@@ -24,15 +23,14 @@ record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked)
   }
 
   /** Binds {@code app}, and adds it to the settings file if there is one. */
-  void run(AppId app, Optional<Path> settingsFile) {
-    Wallet kms = cluster.kmsRegistry();
-    OwnedContracts contracts = owner.contracts(cluster.appRegistry(), kms);
-    Optional<AppId> bound = contracts.kmsApp();
+  public void run(AppId app, Optional<Path> settingsFile) {
+    Wallet kms = owner.cluster().kmsRegistry();
+    Optional<AppId> bound = owner.contracts().kmsApp();
     if (bound.isPresent() && !bound.get().equals(app)) {
       throw new ToolException(
           kms + " is permanently bound to app " + bound.get() + ". Deploy a new KMSRegistry");
     }
-    if (bound.isEmpty() && !bind(contracts, app, kms)) {
+    if (bound.isEmpty() && !bind(app, kms)) {
       return;
     }
     owner.result().put("kms_app_id", app.value());
@@ -43,15 +41,15 @@ record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked)
   }
 
   /** Returns whether the transaction was sent, and not only printed. */
-  private boolean bind(OwnedContracts contracts, AppId app, Wallet kms) {
-    AppListing listing = contracts.listing(app);
+  private boolean bind(AppId app, Wallet kms) {
+    AppListing listing = owner.contracts().listing(app);
     if (!listing.dappContract().equals(kms) && !acceptsUnlinked) {
       throw new ToolException(
           ("The contract of %s is %s, not this KMSRegistry, %s. Check the id. If it is correct,"
                   + " add --unlinked. Nothing was sent")
               .formatted(describe(app, listing), listing.dappContract(), kms));
     }
-    owner.requireIs(contracts.owner(kms), kms);
+    owner.requireOwns(kms);
     Change change = Change.call(change(app, listing), kms, OwnerCalls.setKmsAppId(app));
     return owner.change(change).isPresent();
   }

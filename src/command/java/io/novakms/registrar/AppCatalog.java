@@ -17,8 +17,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code apps}: lists every app with its versions and instances. */
-record AppCatalog(Owner owner, OwnedContracts contracts) {
-  void run(Optional<AppId> only, Optional<AppId> kms) {
+public record AppCatalog(Owner owner) {
+  /** Shows every app, or {@code only} one. */
+  public void run(Optional<AppId> only) {
+    OwnedContracts contracts = owner.contracts();
+    Optional<AppId> kms = owner.cluster().appIfSet();
     // Every registry has an app 1, so a wrong contract fails here instead of listing nothing.
     AppEntry first = contracts.entry(only.orElse(AppId.of(1)));
     List<AppEntry> apps = only.isPresent() ? List.of(first) : contracts.apps();

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
  * @param kms the id that the KMS had; empty in the exports of releases before 1.9.0
  * @param removed the wallets that had an instance, but no longer an active one
  */
-record AppExport(NavigableMap<Integer, App> apps, Optional<AppId> kms, Set<Wallet> removed) {
+public record AppExport(NavigableMap<Integer, App> apps, Optional<AppId> kms, Set<Wallet> removed) {
   /** Each lower id costs at least one transaction. */
   private static final int MAX_ID = 10_000;
 
@@ -50,7 +50,7 @@ record AppExport(NavigableMap<Integer, App> apps, Optional<AppId> kms, Set<Walle
    *
    * @throws ToolException that names the first invalid field
    */
-  static AppExport parse(JsonNode json) {
+  public static AppExport parse(JsonNode json) {
     Field root = new Field(json, "");
     NavigableMap<Integer, App> apps = root.get("apps").byId(AppExport::app);
     if (apps.isEmpty()) {

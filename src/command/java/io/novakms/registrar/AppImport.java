@@ -4,10 +4,10 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.AppExport.App;
+import io.novakms.registry.AppRecord;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.tool.AppEntry;
-import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,26 +21,27 @@ import tools.jackson.databind.node.ArrayNode;
 /**
  * {@code import}: gives a registry the apps and versions of an export, under the same ids. The
  * chain is its only record of progress, so repeating the command continues it.
+ *
+ * @param formerKmsApp the KMS's id in the export, if it has another one now
  */
-record AppImport(
-    Owner owner,
-    Wallet registry,
-    OwnedContracts contracts,
-    AppExport export,
-    Optional<AppId> formerKmsApp) {
-  void run(boolean isDryRun) {
-    if (contracts.isPlatform()) {
+public record AppImport(Owner owner, AppExport export, Optional<AppId> formerKmsApp) {
+  /** Imports the apps, or only shows the plan. */
+  public void run(boolean isDryRun) {
+    if (owner.contracts().isPlatform()) {
       throw refusal("The Nova platform's registry assigns its own ids. Deploy your own registry");
     }
     boolean sends = !isDryRun;
     if (sends) {
-      owner.requireIs(contracts.owner(registry), registry);
+      owner.requireOwns(owner.cluster().appRegistry());
       // Only the owner changes the registry, so the plan holds while its account sends nothing
       // else.
       owner.account().excludeOtherTransactions();
     }
     AppId kms =
-        contracts.kmsApp().orElseThrow(() -> refusal("KMSRegistry has no app. Run set-app first"));
+        owner
+            .contracts()
+            .kmsApp()
+            .orElseThrow(() -> refusal("KMSRegistry has no app. Run set-app first"));
     Map<Integer, App> wanted = withKmsAt(kms);
     ImportPlan plan = plan(kms, wanted);
     requireNoConflicts(plan);
@@ -58,7 +59,7 @@ record AppImport(
   }
 
   private ImportPlan plan(AppId kms, Map<Integer, App> wanted) {
-    return new ImportPlan(contracts, registry, kms, wanted, export.apps().lastKey());
+    return new ImportPlan(owner, kms, wanted, export.apps().lastKey());
   }
 
   /** Returns the apps by their new ids. No key depends on the KMS's id, so only it may change. */
@@ -116,7 +117,7 @@ record AppImport(
   }
 
   private void warnAboutAddresses(AppId kms, Map<Integer, App> wanted) {
-    Wallet registryOwner = contracts.owner(registry);
+    Wallet registryOwner = owner.contracts().owner(owner.cluster().appRegistry());
     Set<Wallet> others = new LinkedHashSet<>();
     wanted.values().forEach(app -> others.add(app.listing().owner()));
     others.removeAll(List.of(registryOwner, Wallet.NOBODY));
@@ -157,8 +158,8 @@ record AppImport(
     owner.result().put("matches", matches);
     // A chain that was restored from a copy has forgotten the later removals.
     ArrayNode revived = owner.result().putArray("active_again");
-    for (Instance instance :
-        contracts.instances(contracts.apps().stream().map(AppEntry::state).toList())) {
+    List<AppRecord> apps = owner.contracts().apps().stream().map(AppEntry::state).toList();
+    for (Instance instance : owner.contracts().instances(apps)) {
       if (instance.status() == InstanceStatus.ACTIVE
           && export.removed().contains(instance.wallet())) {
         revived.add(instance.wallet().address());

@@ -19,8 +19,18 @@ import java.util.Optional;
 /**
  * Deploys both contracts, with the KMS as the first app, or only {@code KMSRegistry} beside an
  * existing registry. Running it again continues an interrupted deployment.
+ *
+ * @param file the cluster's settings file, which must not exist yet
+ * @param appRegistry an existing registry, beside which only {@code KMSRegistry} is deployed
+ * @param kmsApp the KMS's app in that registry
+ * @param acceptsUnlinked whether that app may name another contract
  */
-record Deployment(Owner owner, DeployOptions options) {
+public record Deployment(
+    Owner owner,
+    Path file,
+    Optional<Wallet> appRegistry,
+    Optional<AppId> kmsApp,
+    boolean acceptsUnlinked) {
   /** The name of the KMS's app in a new registry. */
   static final String KMS = "nova-kms";
 
@@ -36,8 +46,7 @@ record Deployment(Owner owner, DeployOptions options) {
    *
    * @throws ToolException if the file already exists, or the user does not agree
    */
-  void run() {
-    Path file = options.settingsFile();
+  public void run() {
     if (Files.exists(file)) {
       throw new ToolException(
           file + " already exists and may name contracts that are in use; choose another file");
@@ -52,14 +61,13 @@ record Deployment(Owner owner, DeployOptions options) {
           file
               + " can't be examined, and may name contracts that are in use; check the disk, or choose another file");
     }
-    if (options.appRegistry().isEmpty()
-        && options.app().filter(app -> !app.equals(AppId.of(1))).isPresent()) {
+    if (appRegistry.isEmpty() && kmsApp.filter(app -> !app.equals(AppId.of(1))).isPresent()) {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
     DeploymentLog log = new DeploymentLog(file, plan());
     owner.requireUnpublishedKey(owner.account().wallet());
     owner.requireShanghai();
-    List<String> changes = options.appRegistry().map(this::changesBeside).orElse(ALL_CHANGES);
+    List<String> changes = appRegistry.map(this::changesBeside).orElse(ALL_CHANGES);
     if (log.isResumed()) {
       owner.line("continuing", "an unfinished deployment; finished steps are not repeated");
     }
@@ -74,8 +82,8 @@ record Deployment(Owner owner, DeployOptions options) {
 
   private String plan() {
     return "chain %s, account %s".formatted(owner.chainId(), owner.account().wallet())
-        + options.appRegistry().map(address -> ", registry " + address).orElse("")
-        + options.app().map(app -> ", app " + app).orElse("");
+        + appRegistry.map(address -> ", registry " + address).orElse("")
+        + kmsApp.map(app -> ", app " + app).orElse("");
   }
 
   private List<String> changesBeside(Wallet apps) {
@@ -83,10 +91,10 @@ record Deployment(Owner owner, DeployOptions options) {
     boolean isPlatform = contracts.isPlatform();
     List<String> changes = new ArrayList<>();
     changes.add("put KMSRegistry on the chain: it keeps the hash of the master secret");
-    if (options.app().isPresent()) {
-      AppId app = options.app().get();
+    if (kmsApp.isPresent()) {
+      AppId app = kmsApp.get();
       AppListing listing = contracts.listing(app);
-      if (isPlatform && !options.acceptsUnlinked()) {
+      if (isPlatform && !acceptsUnlinked) {
         throw new ToolException(
             "On the platform's registry, an app's dappContract is set only when the app is"
                 + " created. Deploy without --app, create the app with the new KMSRegistry as its"
@@ -103,15 +111,13 @@ record Deployment(Owner owner, DeployOptions options) {
 
   private void deploy(DeploymentLog log) {
     String appsCode = Contracts.NOVA_APP_REGISTRY.code();
-    Wallet apps =
-        options.appRegistry().orElseGet(() -> create(log, Contracts.NOVA_APP_REGISTRY, appsCode));
+    Wallet apps = appRegistry.orElseGet(() -> create(log, Contracts.NOVA_APP_REGISTRY, appsCode));
     String kmsCode = OwnerCalls.deployKmsRegistry(Contracts.KMS_REGISTRY.code(), apps);
     Wallet kms = create(log, Contracts.KMS_REGISTRY, kmsCode);
-    Optional<AppId> app =
-        options.appRegistry().isEmpty() ? Optional.of(register(log, apps, kms)) : options.app();
+    Optional<AppId> app = appRegistry.isEmpty() ? Optional.of(register(log, apps, kms)) : kmsApp;
     app.ifPresent(id -> step(log, "BIND", Change.call("its app", kms, OwnerCalls.setKmsAppId(id))));
-    Path file = options.settingsFile();
-    ToolFiles.createForOwner(file, ClusterSettings.text(options.providers(), apps, kms, app));
+    ToolFiles.createForOwner(
+        file, ClusterSettings.text(owner.cluster().providers(), apps, kms, app));
     owner
         .result()
         .put("app_registry", apps.address())

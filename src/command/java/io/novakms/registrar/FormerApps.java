@@ -5,7 +5,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppStatus;
 import io.novakms.tool.AppEntry;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,15 +28,15 @@ final class FormerApps {
   /** An app that needs a remedy, and the reason. */
   record Kept(AppEntry app, String reason) {}
 
-  FormerApps(
-      OwnedContracts contracts, ClusterSettings cluster, Optional<Wallet> former, Wallet receiver) {
-    this.contracts = contracts;
+  FormerApps(Owner owner, Optional<Wallet> former, Wallet receiver) {
+    this.contracts = owner.contracts();
     this.kms = contracts.kmsApp().orElse(AppId.CLUSTER);
     this.former = former;
     this.receiver = receiver;
     this.isPlatform = contracts.isPlatform();
     this.canMoveApps = contracts.canMoveApps();
-    this.registryOwner = isPlatform ? Wallet.NOBODY : contracts.owner(cluster.appRegistry());
+    this.registryOwner =
+        isPlatform ? Wallet.NOBODY : contracts.owner(owner.cluster().appRegistry());
   }
 
   /**

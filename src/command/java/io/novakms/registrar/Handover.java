@@ -12,25 +12,33 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code transfer} and {@code accept}: hands the contracts, or one app, to another wallet. Both
  * send only what is still missing, so they are safe to repeat.
  */
-final class Handover {
+public final class Handover {
   private final Owner owner;
   private final ClusterSettings cluster;
   private final OwnedContracts contracts;
   private final HandoverReport report;
 
-  Handover(Owner owner, ClusterSettings cluster, AdminCheck nodes) {
+  /** Prepares a handover, which asks {@code nodes} about the key of a former owner. */
+  public Handover(Owner owner, AdminCheck nodes) {
     this.owner = owner;
-    this.cluster = cluster;
-    this.contracts = owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
-    this.report = new HandoverReport(owner, cluster, contracts, nodes);
+    this.cluster = owner.cluster();
+    this.contracts = owner.contracts();
+    this.report = new HandoverReport(owner, nodes);
   }
 
-  void transfer(Wallet receiver, Optional<AppId> app) {
+  /** Returns whether {@code result} is that of a handover that leaves rights to a former owner. */
+  public static boolean isUnfinished(ObjectNode result) {
+    return result.path("outcome").asString("").equals(HandoverReport.UNFINISHED);
+  }
+
+  /** Gives {@code app} to {@code receiver}. Without an app, it offers both contracts. */
+  public void transfer(Wallet receiver, Optional<AppId> app) {
     if (List.of(Wallet.NOBODY, cluster.appRegistry(), cluster.kmsRegistry()).contains(receiver)) {
       throw new ToolException(
           "ADDRESS must be the new owner's wallet or multisig, and not zero or one of the"
@@ -46,8 +54,9 @@ final class Handover {
     app.ifPresentOrElse(id -> move(id, receiver), () -> offer(receiver));
   }
 
-  void accept() {
-    List<Ownership> all = Ownership.read(contracts, cluster);
+  /** Takes over the contracts that were offered. */
+  public void accept() {
+    List<Ownership> all = Ownership.read(owner);
     Wallet receiver =
         owner
             .signer()
@@ -67,7 +76,7 @@ final class Handover {
   }
 
   private void offer(Wallet receiver) {
-    List<Ownership> all = Ownership.read(contracts, cluster);
+    List<Ownership> all = Ownership.read(owner);
     List<Ownership> remaining = only(all, one -> !one.belongsTo(receiver));
     Optional<Wallet> former =
         owner.signer().or(() -> firstOwner(remaining)).filter(wallet -> !wallet.equals(receiver));
@@ -79,8 +88,9 @@ final class Handover {
     report.show(former, receiver, !own.isEmpty());
   }
 
-  void cancel() {
-    List<Ownership> all = Ownership.read(contracts, cluster);
+  /** Withdraws the offers of {@link #transfer}. */
+  public void cancel() {
+    List<Ownership> all = Ownership.read(owner);
     List<Ownership> offered = only(all, one -> one.offeredTo().isPresent());
     Optional<Wallet> sender = owner.signer().or(() -> firstOwner(offered));
     List<Ownership> own = only(offered, one -> sender.filter(one::belongsTo).isPresent());
@@ -106,7 +116,7 @@ final class Handover {
           "The owner of " + subject + " can't be changed here. Nothing was sent\n" + remedy);
     }
     Wallet registry = cluster.appRegistry();
-    owner.requireIs(contracts.owner(registry), registry);
+    owner.requireOwns(registry);
     String data = OwnerCalls.transferApp(app, receiver);
     Change change = Change.call("give " + subject + " to " + receiver, registry, data);
     if (owner.change(change).isPresent()) {

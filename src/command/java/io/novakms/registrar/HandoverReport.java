@@ -4,8 +4,6 @@ import io.novakms.crypto.WalletKey;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.tool.AppEntry;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
@@ -14,8 +12,7 @@ import tools.jackson.databind.node.ArrayNode;
  * Says how far a handover has come: who owns the contracts, and which apps a former owner still
  * administers. The chain shows only who owns an app. With the former key, it also asks the nodes.
  */
-record HandoverReport(
-    Owner owner, ClusterSettings cluster, OwnedContracts contracts, AdminCheck nodes) {
+record HandoverReport(Owner owner, AdminCheck nodes) {
   static final String UNFINISHED = "unfinished";
   static final String DELAY =
       "Nodes follow within REGISTRY_CACHE_TTL_SECONDS after CHAIN_CONFIRMATIONS more blocks";
@@ -31,7 +28,7 @@ record HandoverReport(
         showContracts().stream()
             .allMatch(one -> one.belongsTo(receiver) && one.offeredTo().isEmpty());
     Optional<WalletKey> formerKey = owner.key().filter(key -> !key.wallet().equals(receiver));
-    FormerApps apps = new FormerApps(contracts, cluster, former, receiver);
+    FormerApps apps = new FormerApps(owner, former, receiver);
     apps.find(formerKey, nodes);
     showApps(apps);
     if (isPending) {
@@ -65,7 +62,7 @@ record HandoverReport(
 
   /** Reads, prints and returns the owner of each contract. */
   List<Ownership> showContracts() {
-    List<Ownership> all = Ownership.read(contracts, cluster);
+    List<Ownership> all = Ownership.read(owner);
     for (Ownership one : all) {
       owner.explain("contract", one.describe());
       owner
@@ -83,11 +80,11 @@ record HandoverReport(
   /** Returns the lines that say how to take an app from a former owner. */
   List<String> remedy() {
     String cause;
-    if (contracts.isPlatform()) {
+    if (owner.contracts().isPlatform()) {
       cause =
           "On the Nova platform, an app's owner may also change its versions and stop its"
               + " instances, so ask the platform to change the owner.";
-    } else if (contracts.canMoveApps()) {
+    } else if (owner.contracts().canMoveApps()) {
       cause =
           "The registry's owner moves an app with `registry transfer ADDRESS --app ID`. "
               + DELAY

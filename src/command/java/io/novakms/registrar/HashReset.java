@@ -1,50 +1,36 @@
 package io.novakms.registrar;
 
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.Quantity;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
-import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The owner's call of {@code resetMasterSecretHash()}, which commits a rotation. */
-public final class HashReset implements AutoCloseable {
+public final class HashReset {
   private final Owner owner;
   private final Wallet contract;
   private final Wallet sender;
 
   /**
-   * Opens the chain, and the owner's key file if there is one.
+   * Reads who owns {@code KMSRegistry}.
    *
-   * @throws ToolException if the key file can't be read, or is not the owner's
+   * @throws ToolException if the key file is not the owner's
    */
-  public HashReset(Terminal terminal, OwnerOptions options, ClusterSettings cluster) {
-    this.contract = cluster.kmsRegistry();
-    this.owner = new Owner(terminal, options, cluster.providers(), CryptoProviders.available());
-    try {
-      this.sender = owner.contracts(cluster.appRegistry(), contract).owner(contract);
-      owner.requireIs(sender, contract);
-    } catch (RuntimeException e) {
-      close();
-      throw e;
-    }
+  public HashReset(Owner owner) {
+    this.owner = owner;
+    this.contract = owner.cluster().kmsRegistry();
+    this.sender = owner.requireOwns(contract);
   }
 
   /** Runs {@code registry reset-hash}, which the runbooks use while no node serves. */
-  static void withoutRotation(Owner owner, ClusterSettings cluster) {
-    Wallet contract = cluster.kmsRegistry();
-    OwnedContracts contracts = owner.contracts(cluster.appRegistry(), contract);
-    owner.requireIs(contracts.owner(contract), contract);
-    Optional<SecretHash> hash = contracts.masterSecretHash();
+  public void withoutRotation() {
+    Optional<SecretHash> hash = owner.contracts().masterSecretHash();
     if (hash.isEmpty()) {
       owner.explain("done", "the chain has no hash, so there is nothing to reset");
       return;
@@ -53,10 +39,10 @@ public final class HashReset implements AutoCloseable {
         "all nodes close until one of them sets a hash. If none has the master secret, a new"
             + " one can replace it, which changes every key. A prepared rotation takes effect"
             + " without the checks of `nova-kms rotate commit`");
-    owner.change(reset(contract, "which is now " + hash.get()));
+    owner.change(reset("which is now " + hash.get()));
   }
 
-  private static Change reset(Wallet contract, String detail) {
+  private Change reset(String detail) {
     return Change.call(
         "reset the master secret's hash in " + contract + ", " + detail,
         contract,
@@ -81,7 +67,7 @@ public final class HashReset implements AutoCloseable {
    * @return the block that includes the reset; empty if it was only printed
    */
   public Optional<Long> send(String purpose, long block, Runnable lastCheck) {
-    Change change = reset(contract, purpose);
+    Change change = reset(purpose);
     if (!owner.hasKey()) {
       owner.change(change);
       owner.saveBatch();
@@ -100,15 +86,5 @@ public final class HashReset implements AutoCloseable {
         };
     JsonNode receipt = owner.send(change, beforeSending).json();
     return Optional.of(Quantity.parse(receipt.path("blockNumber")).longValueExact());
-  }
-
-  /** Returns the fields {@code transactions} or {@code unsigned}, as the registry commands do. */
-  public ObjectNode result() {
-    return owner.result();
-  }
-
-  @Override
-  public void close() {
-    owner.close();
   }
 }

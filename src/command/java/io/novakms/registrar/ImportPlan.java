@@ -45,10 +45,9 @@ final class ImportPlan {
    * @param wanted the apps by their ids in this registry
    * @param lastId the highest id that must be occupied
    */
-  ImportPlan(
-      OwnedContracts contracts, Wallet registry, AppId kms, Map<Integer, App> wanted, int lastId) {
-    this.contracts = contracts;
-    this.registry = registry;
+  ImportPlan(Owner owner, AppId kms, Map<Integer, App> wanted, int lastId) {
+    this.contracts = owner.contracts();
+    this.registry = owner.cluster().appRegistry();
     this.kms = kms;
     List<AppEntry> present = contracts.apps();
     Map<AppId, List<VersionListing>> versions =

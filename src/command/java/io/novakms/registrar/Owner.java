@@ -12,7 +12,9 @@ import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
 import io.novakms.safety.PublishedKeys;
 import io.novakms.tool.ChainProbe;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
+import io.novakms.tool.NodeClient;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ProcessOutput;
@@ -39,11 +41,13 @@ import tools.jackson.databind.node.ObjectNode;
  * by printing what another wallet or a multisig has to send. Nothing is sent before it was shown
  * and agreed to.
  */
-final class Owner implements AutoCloseable {
+public final class Owner implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private final Terminal terminal;
-  private final OwnerOptions options;
+  private final ClusterSettings cluster;
+  private final Optional<Path> authorities;
+  private final Optional<Path> safeBatch;
   private final PatientRpc rpc;
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
   private final Optional<WalletKey> key;
@@ -51,22 +55,34 @@ final class Owner implements AutoCloseable {
   private final List<Change> printed = new ArrayList<>();
 
   /**
-   * An owner on the chain of {@code providers}.
+   * Opens the cluster's chain, and the key file if there is one.
    *
-   * @throws ToolException where the key file can't be read
+   * @param authorities a PEM file of certificate authorities to trust besides Java's
+   * @param keyFile the owner's key file; without one, transactions are only printed
+   * @param safeBatch a new file for the printed transactions, which a Safe imports
+   * @throws ToolException if the key file can't be read
    */
-  Owner(Terminal terminal, OwnerOptions options, List<URI> providers, CryptoProviders crypto) {
+  public Owner(
+      Terminal terminal,
+      ClusterSettings cluster,
+      Optional<Path> authorities,
+      Optional<Path> keyFile,
+      Optional<Path> safeBatch) {
     this.terminal = terminal;
-    this.options = options;
-    options.safeBatch().ifPresent(this::checkBatchFile);
-    World world = Machine.world(options.authorities());
-    this.rpc = new PatientRpc(Machine.provider(world, Machine.firstWorking(world, providers)));
-    this.key = options.key().map(file -> new OwnerKeyFile(file, crypto).read(terminal::password));
+    this.cluster = cluster;
+    this.authorities = authorities;
+    this.safeBatch = safeBatch;
+    safeBatch.ifPresent(file -> checkBatchFile(file, keyFile.isPresent()));
+    World world = Machine.world(authorities);
+    this.rpc =
+        new PatientRpc(Machine.provider(world, Machine.firstWorking(world, cluster.providers())));
+    CryptoProviders crypto = CryptoProviders.available();
+    this.key = keyFile.map(file -> new OwnerKeyFile(file, crypto).read(terminal.password()));
     this.account = key.map(known -> new Account(rpc, known));
   }
 
-  private void checkBatchFile(Path file) {
-    if (options.key().isPresent()) {
+  private static void checkBatchFile(Path file, boolean hasKey) {
+    if (hasKey) {
       throw new ToolException(
           "--safe-batch leaves the signing to a Safe, so it can't be combined with the owner's key."
               + " Nothing was sent");
@@ -78,22 +94,29 @@ final class Owner implements AutoCloseable {
   }
 
   /** Writes the printed transactions to the file that {@code --safe-batch} names, if any. */
-  void saveBatch() {
-    Optional<Path> file = options.safeBatch();
-    if (file.isEmpty()) {
-      return;
-    }
+  public void saveBatch() {
+    safeBatch.ifPresent(this::saveBatch);
+  }
+
+  private void saveBatch(Path file) {
     if (printed.isEmpty()) {
-      explain("note", "there is nothing to send, so " + file.get() + " was not written");
+      explain("note", "there is nothing to send, so " + file + " was not written");
       return;
     }
     BigInteger chain = chainId();
     ToolFiles.createForOwner(
-        file.get(), SafeBatch.of(chain, printed, Instant.now()).toPrettyString() + "\n");
-    result.put("safe_batch", file.get().toString());
-    explain(
-        "wrote",
-        file.get() + ". Import it in the Transaction Builder of the Safe on chain " + chain);
+        file, SafeBatch.of(chain, printed, Instant.now()).toPrettyString() + "\n");
+    result.put("safe_batch", file.toString());
+    explain("wrote", file + ". Import it in the Transaction Builder of the Safe on chain " + chain);
+  }
+
+  ClusterSettings cluster() {
+    return cluster;
+  }
+
+  /** Returns the cluster's contracts. */
+  OwnedContracts contracts() {
+    return contracts(cluster.appRegistry(), cluster.kmsRegistry());
   }
 
   /** The contracts at these addresses. */
@@ -118,7 +141,7 @@ final class Owner implements AutoCloseable {
   }
 
   /** Returns the command's result for programs, to which its steps add their fields. */
-  ObjectNode result() {
+  public ObjectNode result() {
     return result;
   }
 
@@ -145,9 +168,9 @@ final class Owner implements AutoCloseable {
     rpc.provider().result(answer);
   }
 
-  /** Returns the PEM file of additional certificate authorities. */
-  Optional<Path> authorities() {
-    return options.authorities();
+  /** Returns a client of the node at {@code url}. */
+  NodeClient node(URI url) {
+    return new NodeClient(url, authorities);
   }
 
   /** Returns the key in the key file, if one is named. */
@@ -192,17 +215,19 @@ final class Owner implements AutoCloseable {
   }
 
   /**
-   * Refuses early what {@code contract}, which is {@code owner}'s, would refuse.
+   * Returns the owner of {@code contract}, and refuses early what that contract would refuse.
    *
-   * @throws ToolException where the key file is another's
+   * @throws ToolException if the key file is another wallet's
    */
-  void requireIs(Wallet owner, Wallet contract) {
+  Wallet requireOwns(Wallet contract) {
+    Wallet owner = contracts().owner(contract);
     Wallet sender = signer().orElse(owner);
     if (!sender.equals(owner)) {
       throw new ToolException(
           "%s belongs to %s, but the key file is for %s: nothing was sent"
               .formatted(contract, owner, sender));
     }
+    return owner;
   }
 
   /**
@@ -216,7 +241,7 @@ final class Owner implements AutoCloseable {
     for (String change : changes) {
       line("will", change);
     }
-    if (!options.isConfirmed() && !terminal.agrees()) {
+    if (!terminal.agreement().getAsBoolean()) {
       throw new ToolException("not confirmed: nothing was sent");
     }
   }
@@ -229,7 +254,7 @@ final class Owner implements AutoCloseable {
   /** As {@link #send(Change)}, and gives the hash to {@code beforeSending} first. */
   Receipt send(Change change, Consumer<String> beforeSending) {
     Consumer<String> announce =
-        beforeSending.andThen(hash -> terminal.progress("Waiting for " + hash + " ..."));
+        beforeSending.andThen(hash -> terminal.err().println("Waiting for " + hash + " ..."));
     Receipt receipt = account().send(change.to(), change.data(), change.wei(), PATIENCE, announce);
     line("sent", receipt.hash());
     result.withArray("transactions").add(receipt.hash());

@@ -1,7 +1,6 @@
 package io.novakms.registrar;
 
 import io.novakms.model.Wallet;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.util.List;
@@ -14,11 +13,12 @@ import java.util.Optional;
  */
 record Ownership(Contracts kind, Wallet address, Wallet owner, Optional<Wallet> offeredTo) {
   /** Reads {@code KMSRegistry}, and then the app registry unless it is the platform's. */
-  static List<Ownership> read(OwnedContracts contracts, ClusterSettings cluster) {
-    Ownership kms = read(contracts, Contracts.KMS_REGISTRY, cluster.kmsRegistry());
+  static List<Ownership> read(Owner owner) {
+    OwnedContracts contracts = owner.contracts();
+    Ownership kms = read(contracts, Contracts.KMS_REGISTRY, owner.cluster().kmsRegistry());
     return contracts.isPlatform()
         ? List.of(kms)
-        : List.of(kms, read(contracts, Contracts.NOVA_APP_REGISTRY, cluster.appRegistry()));
+        : List.of(kms, read(contracts, Contracts.NOVA_APP_REGISTRY, owner.cluster().appRegistry()));
   }
 
   private static Ownership read(OwnedContracts contracts, Contracts kind, Wallet address) {

@@ -10,7 +10,6 @@ import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.AppEntry;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.Terminal;
@@ -27,7 +26,7 @@ import tools.jackson.databind.node.ArrayNode;
  *
  * @param namedApp the app to work on; empty for the KMS's own
  */
-public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> namedApp) {
+public record Registrations(Owner owner, Optional<AppId> namedApp) {
   private static final int MEASUREMENT_BYTES = 32;
   private static final int VERSION_TOPIC = 2;
   private static final String BY_ATTESTATION =
@@ -53,13 +52,13 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
     Change change =
         Change.call(
             "enroll version '" + name + "' of app " + app.get() + measured(measurement),
-            cluster.appRegistry(),
+            registry(),
             OwnerCalls.enrollVersion(app.get(), name, measurement));
     // A new app was agreed to, and is of no use without a version.
     Optional<Receipt> receipt =
         existing.isEmpty() ? Optional.of(owner.send(change)) : owner.change(change);
     if (receipt.isPresent()) {
-      BigInteger version = receipt.get().topic(cluster.appRegistry(), VERSION_TOPIC);
+      BigInteger version = receipt.get().topic(registry(), VERSION_TOPIC);
       owner.line("enrolled", "app " + app.get() + ", version " + version);
       owner.result().put("app_id", app.get().value()).put("version_id", version);
     }
@@ -92,7 +91,7 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
 
   /** Returns the app that an earlier run registered, if it still lacks its first version. */
   private Optional<AppId> unfinishedApp(String name) {
-    Wallet wallet = contracts().owner(cluster.appRegistry());
+    Wallet wallet = contracts().owner(registry());
     return contracts().apps().stream()
         .filter(app -> app.listing().metadata().equals(name))
         .filter(app -> app.listing().owner().equals(wallet))
@@ -110,16 +109,15 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
    * version.
    */
   private Optional<AppId> registerApp(String name) {
-    Wallet wallet = contracts().owner(cluster.appRegistry());
+    Wallet wallet = contracts().owner(registry());
     Change change =
         Change.call(
             "register the app '"
                 + name
                 + (owner.hasKey() ? "', and enroll its first version" : "'"),
-            cluster.appRegistry(),
+            registry(),
             OwnerCalls.registerApp(wallet, Wallet.NOBODY, name));
-    Optional<AppId> app =
-        owner.change(change).map(done -> new AppId(done.topic(cluster.appRegistry(), 1)));
+    Optional<AppId> app = owner.change(change).map(done -> new AppId(done.topic(registry(), 1)));
     app.ifPresentOrElse(
         id -> owner.line("created", "app " + id),
         () ->
@@ -165,7 +163,8 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
   }
 
   private void add(List<NewInstance> instances, RegisterOptions options) {
-    if (new InstanceRegistration(owner, options, cluster, contracts()).run(app(), instances)) {
+    if (new InstanceRegistration(owner, options, owner.cluster(), contracts())
+        .run(app(), instances)) {
       instances.forEach(added -> contracts().instance(added.wallet()).ifPresent(this::show));
     }
   }
@@ -209,13 +208,13 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
     if (contracts().isPlatform()) {
       String data = OwnerCalls.updateInstanceStatus(known.id(), stopped);
       owner.requireAcceptedByPlatform(
-          Change.call(what, cluster.appRegistry(), data),
+          Change.call(what, registry(), data),
           "stop this instance",
           contracts().listing(known.appId()).owner(),
           "If that is the platform's wallet, stop the instance in its portal");
       change(wallet, what, data);
     } else {
-      requireOwner();
+      owner.requireOwns(registry());
       change(wallet, what, OwnerCalls.setInstanceStatus(known.id(), stopped));
     }
     if (!isNode) {
@@ -253,7 +252,7 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
   }
 
   private TeeIdentity proven(URI url) {
-    NodeClient node = new NodeClient(url, owner.authorities());
+    NodeClient node = owner.node(url);
     return NodeIdentity.prove(node, this::isRegistered, text -> owner.explain("WARNING", text));
   }
 
@@ -263,7 +262,7 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
   }
 
   private void change(Wallet wallet, String what, String data) {
-    if (owner.change(Change.call(what, cluster.appRegistry(), data)).isPresent()) {
+    if (owner.change(Change.call(what, registry(), data)).isPresent()) {
       contracts().instance(wallet).ifPresent(this::show);
     }
   }
@@ -273,10 +272,10 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
     List<Instance> instances = contracts().instances(app());
     addNodes(instances);
     owner.result().putArray("instances");
-    Wallet apps = cluster.appRegistry();
+    Wallet apps = registry();
     String registry = contracts().isPlatform() ? apps + ", of the Nova platform" : owned(apps);
     owner.line("contracts", "NovaAppRegistry " + registry);
-    owner.line("", "KMSRegistry " + owned(cluster.kmsRegistry()));
+    owner.line("", "KMSRegistry " + owned(owner.cluster().kmsRegistry()));
     Optional<String> hash = contracts().masterSecretHash().map(Object::toString);
     owner.line("secret", hash.orElse("none yet: the first node that opens sets its hash"));
     BigInteger version = contracts().app(app()).latestVersionId();
@@ -311,7 +310,11 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
   }
 
   private OwnedContracts contracts() {
-    return owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
+    return owner.contracts();
+  }
+
+  private Wallet registry() {
+    return owner.cluster().appRegistry();
   }
 
   /**
@@ -322,16 +325,12 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
   private void requireOwner(String instead) {
     if (contracts().isPlatform()) {
       throw new ToolException(
-          cluster.appRegistry()
+          registry()
               + " is the Nova platform's registry, which does not accept this command. "
               + instead
               + ". Nothing was sent");
     }
-    requireOwner();
-  }
-
-  private void requireOwner() {
-    owner.requireIs(contracts().owner(cluster.appRegistry()), cluster.appRegistry());
+    owner.requireOwns(registry());
   }
 
   private Instance registered(Wallet wallet) {
@@ -345,7 +344,7 @@ public record Registrations(Owner owner, ClusterSettings cluster, Optional<AppId
   }
 
   private AppId app() {
-    return namedApp.orElseGet(cluster::app);
+    return namedApp.orElseGet(owner.cluster()::app);
   }
 
   private static String registeredUrl(URI node, Optional<URI> url) {

@@ -8,7 +8,6 @@ import io.novakms.registry.AppStatus;
 import io.novakms.registry.Instance;
 import io.novakms.registry.VersionListing;
 import io.novakms.registry.VersionStatus;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.util.List;
@@ -19,10 +18,11 @@ import tools.jackson.databind.node.ArrayNode;
  * {@code revoke}, {@code deprecate} and {@code reinstate}: changes the status of a version or of a
  * whole app, after showing which instances lose or gain access.
  */
-final class StatusChange {
+public final class StatusChange {
   private final StatusCommand command;
   private final Owner owner;
-  private final StatusOptions options;
+  private final Optional<String> typedVersion;
+  private final boolean isForced;
   private final Wallet registry;
   private final OwnedContracts contracts;
   private final AppRecord app;
@@ -31,13 +31,20 @@ final class StatusChange {
   private final boolean isPlatform;
 
   /**
-   * Reads the app that {@code options} name.
+   * Reads the app.
    *
-   * @throws ToolException if they name neither an app nor a version
+   * @param named the app; empty for the KMS, which requires a version
+   * @param version the version's id or name; empty for the whole app
+   * @param isForced whether the change may close the last nodes
+   * @throws ToolException if there is neither an app nor a version
    */
-  StatusChange(StatusCommand command, Owner owner, StatusOptions options, ClusterSettings cluster) {
-    Optional<AppId> named = options.app();
-    if (named.isEmpty() && options.version().isEmpty()) {
+  public StatusChange(
+      StatusCommand command,
+      Owner owner,
+      Optional<AppId> named,
+      Optional<String> version,
+      boolean isForced) {
+    if (named.isEmpty() && version.isEmpty()) {
       throw new ToolException(
           "Name what to "
               + command.word()
@@ -46,26 +53,27 @@ final class StatusChange {
     }
     this.command = command;
     this.owner = owner;
-    this.options = options;
-    this.registry = cluster.appRegistry();
-    this.contracts = owner.contracts(registry, cluster.kmsRegistry());
-    this.app = contracts.app(named.orElseGet(cluster::app));
+    this.typedVersion = version;
+    this.isForced = isForced;
+    this.registry = owner.cluster().appRegistry();
+    this.contracts = owner.contracts();
+    this.app = contracts.app(named.orElseGet(owner.cluster()::app));
     this.listing = contracts.listing(app.id());
-    this.isKms = app.id().equals(cluster.app());
+    this.isKms = app.id().equals(owner.cluster().app());
     this.isPlatform = contracts.isPlatform();
   }
 
-  void run() {
+  /** Shows the effects, and sends or prints the change. */
+  public void run() {
     owner.result().put("app_id", app.id().value());
-    options
-        .version()
+    typedVersion
         .map(typed -> TypedVersion.find(contracts, app, typed))
         .ifPresentOrElse(this::changeVersion, this::changeApp);
   }
 
   private void changeVersion(VersionListing version) {
     String subject = Descriptions.of(version) + " of " + AppBinding.describe(app.id(), listing);
-    VersionStatus status = command.ofVersion();
+    VersionStatus status = command.ofVersion;
     owner.result().put("version_id", version.id());
     if (isNeeded(subject, version.status(), status, VersionStatus.REVOKED)) {
       Change change = permitted(subject, status, versionCall(version));
@@ -78,7 +86,7 @@ final class StatusChange {
 
   private void changeApp() {
     String subject = AppBinding.describe(app.id(), listing);
-    AppStatus status = command.ofApp();
+    AppStatus status = command.ofApp;
     if (!isNeeded(subject, app.status(), status, AppStatus.REVOKED)) {
       return;
     }
@@ -113,7 +121,7 @@ final class StatusChange {
 
   private String versionCall(VersionListing version) {
     if (!isPlatform) {
-      return OwnerCalls.setVersionStatus(app.id(), version.id(), command.ofVersion().ordinal());
+      return OwnerCalls.setVersionStatus(app.id(), version.id(), command.ofVersion.ordinal());
     }
     return switch (command) {
       case REVOKE -> OwnerCalls.revokeVersion(app.id(), version.id());
@@ -130,7 +138,7 @@ final class StatusChange {
     Change change =
         Change.call(command.word() + " " + subject + ", which becomes " + status, registry, data);
     if (!isPlatform) {
-      owner.requireIs(contracts.owner(registry), registry);
+      owner.requireOwns(registry);
       return change;
     }
     String advice =
@@ -197,7 +205,7 @@ final class StatusChange {
   }
 
   private void requireForce(String danger) {
-    if (!options.isForced()) {
+    if (!isForced) {
       throw new ToolException(danger + ". To do it anyway, add --force. Nothing was sent");
     }
     owner.warn(danger);

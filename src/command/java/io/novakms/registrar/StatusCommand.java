@@ -10,19 +10,11 @@ public enum StatusCommand implements Word {
   DEPRECATE(VersionStatus.DEPRECATED, AppStatus.INACTIVE),
   REINSTATE(VersionStatus.ENROLLED, AppStatus.ACTIVE);
 
-  private final VersionStatus ofVersion;
-  private final AppStatus ofApp;
+  final VersionStatus ofVersion;
+  final AppStatus ofApp;
 
   StatusCommand(VersionStatus ofVersion, AppStatus ofApp) {
     this.ofVersion = ofVersion;
     this.ofApp = ofApp;
-  }
-
-  VersionStatus ofVersion() {
-    return ofVersion;
-  }
-
-  AppStatus ofApp() {
-    return ofApp;
   }
 }

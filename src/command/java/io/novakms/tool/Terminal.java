@@ -1,29 +1,21 @@
 package io.novakms.tool;
 
 import java.io.PrintStream;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
-/** How a tool talks to whoever runs it. */
-public interface Terminal {
-  /** For what is asked for. */
-  PrintStream out();
-
-  /** For why it was not done. */
-  PrintStream err();
-
-  /** Reports what a long operation is waiting for. */
-  void progress(String text);
-
-  /** The password of the key file. */
-  char[] password();
-
-  /** A password for a new key file. */
-  char[] newPassword();
-
-  /** Whether whoever runs it agrees to what was shown. */
-  boolean agrees();
-
-  /** What others wrote, as it may be shown: without control characters. */
-  static String shown(String text) {
+/**
+ * The user of a command that changes the registry.
+ *
+ * @param out receives the results as text
+ * @param err receives progress and warnings
+ * @param password asks for the password of the key file
+ * @param agreement asks whether the user agrees to the changes that were shown
+ */
+public record Terminal(
+    PrintStream out, PrintStream err, Supplier<char[]> password, BooleanSupplier agreement) {
+  /** Returns text from another party without control characters, so that it is safe to print. */
+  public static String shown(String text) {
     return text.replaceAll("\\p{C}", "?");
   }
 }

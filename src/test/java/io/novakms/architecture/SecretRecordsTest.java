@@ -23,7 +23,6 @@ class SecretRecordsTest {
     "config.SettingReader$Entry, text",
     "config.SettingValues$Value, text",
     "config.SettingValues$Value, value",
-    "custodian.GiveOptions, rpc",
     "http.api.DataStep$Fresh, key",
     "http.api.DataStep$Lookup, key",
     "http.api.WriteAttempt, key",
@@ -32,7 +31,6 @@ class SecretRecordsTest {
     "message.ReadRequest$OfList, after",
     "message.ReadRequest$OfList, prefix",
     "message.RecordKey, key",
-    "registrar.DeployOptions, providers",
     "sync.read.PagePoll$Result, keys",
     "tee.CapsuleResponse, texts",
     "tee.Envelopes$Opened, body"

@@ -3,10 +3,10 @@ package io.novakms.cli.node;
 import static io.novakms.tool.Checks.require;
 
 import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.CommandTerminal;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.WalletOptions;
 import io.novakms.registrar.HashReset;
-import io.novakms.registrar.OwnerOptions;
+import io.novakms.registrar.Owner;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
@@ -48,20 +48,20 @@ final class RotateCommitCommand extends NodeSubcommand {
       description =
           "The key file of the owner of KMSRegistry. Without it, the transaction is printed for a"
               + " hardware wallet or a multisig.")
-  private Path ownerKey;
+  private Optional<Path> ownerKey;
 
   @Option(
       names = "--owner-password-file",
       paramLabel = "FILE",
       description = "A file with that key's password. Default: KMS_OWNER_PASSWORD, else a prompt.")
-  private Path ownerPassword;
+  private Optional<Path> ownerPasswordFile;
 
   @Option(
       names = "--safe-batch",
       paramLabel = "FILE",
       description =
           "Also write the printed transaction to a new file that Safe's Transaction Builder imports.")
-  private Path safeBatch;
+  private Optional<Path> safeBatch;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -78,29 +78,25 @@ final class RotateCommitCommand extends NodeSubcommand {
       throw new ToolException("--wait must be from 0 to " + MAX_WAIT_SECONDS);
     }
     require(generation.orElse(1) >= 1, "--generation must be 1 or more");
-    try (HashReset reset = openOwner();
+    try (Owner owner = openOwner();
         ClusterNodes nodes = new ClusterNodes(cluster)) {
       ChainWatch watch = new ChainWatch(nodes, output(), Duration.ofSeconds(seconds));
-      Commit.Result result = new Commit(node, nodes, reset, watch, output()).run(generation);
-      ObjectNode json = result.json().setAll(reset.result());
+      Commit.Result result =
+          new Commit(node, nodes, new HashReset(owner), watch, output()).run(generation);
+      ObjectNode json = result.json().setAll(owner.result());
       output().result(json, result.lines());
       return result.outcome().code;
     }
   }
 
-  private HashReset openOwner() {
+  private Owner openOwner() {
+    Terminal terminal = ownerTerminal(this::ownerPassword, yes);
+    return new Owner(terminal, cluster.settings(), cluster.authorities(), ownerKey, safeBatch);
+  }
+
+  private char[] ownerPassword() {
     // The operator's key may have asked for a password just before.
-    Terminal terminal =
-        CommandTerminal.ofOwner(
-            this,
-            Optional.ofNullable(ownerPassword),
-            () -> progress("Opening the owner's key file."));
-    OwnerOptions owner =
-        new OwnerOptions(
-            Optional.ofNullable(ownerKey),
-            Optional.ofNullable(safeBatch),
-            cluster.authorities(),
-            yes);
-    return new HashReset(terminal, owner, cluster.settings());
+    progress("Opening the owner's key file.");
+    return input().password(ownerPasswordFile, WalletOptions.PASSWORD_VARIABLE);
   }
 }

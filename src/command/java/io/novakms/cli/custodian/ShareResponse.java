@@ -1,6 +1,8 @@
-package io.novakms.custodian;
+package io.novakms.cli.custodian;
 
 import io.novakms.auth.Binding;
+import io.novakms.cli.CommandException;
+import io.novakms.custodian.CustodianKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.secret.custody.ShareVerdict;
@@ -20,12 +22,12 @@ record ShareResponse(JsonNode content, boolean isAccepted, String requestLabel) 
   /**
    * Opens the response of {@code node} to {@code request}.
    *
-   * @throws UnknownOutcomeException unless that node sealed it, and for no other request
+   * @throws CommandException unless that node sealed it, and for no other request
    */
   static ShareResponse open(
       NodeClient.Answer answer, CustodianKey key, TeePublicKey node, Binding request) {
     if (!answer.isGood() && !answer.body().has("sealed")) {
-      throw new UnknownOutcomeException(
+      throw unknownOutcome(
           error(answer.body())
               + answer.requestLabel()
               + ". That error is not authenticated, so it may come from a proxy instead of the node");
@@ -34,10 +36,10 @@ record ShareResponse(JsonNode content, boolean isAccepted, String requestLabel) 
     try {
       content = key.open(node, answer.isGood() ? answer.body() : answer.body().get("sealed"));
     } catch (KmsException e) {
-      throw new UnknownOutcomeException("the response is not from that node");
+      throw unknownOutcome("the response is not from that node");
     }
     if (!request.isOfAnswerToPeer(content.path(Binding.FIELD), answer.status())) {
-      throw new UnknownOutcomeException("the response belongs to another request");
+      throw unknownOutcome("the response belongs to another request");
     }
     return new ShareResponse(content, answer.isGood(), answer.requestLabel());
   }
@@ -66,11 +68,19 @@ record ShareResponse(JsonNode content, boolean isAccepted, String requestLabel) 
     return isAccepted && verdict().result() == Result.COUNTED;
   }
 
+  /** Returns the failure for a share that was sent, if no response proves what the node did. */
+  static CommandException unknownOutcome(String cause) {
+    return CommandException.unavailable(
+        "the share was sent, and the node may have accepted it. It is safe to give it again. The"
+            + " likely cause: "
+            + cause);
+  }
+
   private ShareVerdict verdict() {
     try {
       return ShareVerdict.parse(content);
     } catch (KmsException e) {
-      throw new UnknownOutcomeException(e.getMessage());
+      throw unknownOutcome(e.getMessage());
     }
   }
 

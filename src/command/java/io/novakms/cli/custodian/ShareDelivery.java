@@ -1,9 +1,10 @@
-package io.novakms.custodian;
+package io.novakms.cli.custodian;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretShare;
+import io.novakms.custodian.CustodianKey;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
@@ -18,7 +19,7 @@ import io.novakms.tee.TeeIdentity;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import java.time.Clock;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,7 @@ record ShareDelivery(
     Registry registry,
     ImageProof image,
     OriginProof origin,
-    Report report,
-    Clock clock) {
+    Report report) {
   private static final int NOT_FOUND = 404;
 
   /**
@@ -49,7 +49,8 @@ record ShareDelivery(
    * @param warning what the custodian must know before agreeing
    * @param agrees asks the custodian, who has seen what will be done
    * @return whether the node took the share, and what came of it is no fault
-   * @throws ToolException where nothing was sent, unless it is an {@link UnknownOutcomeException}
+   * @throws ToolException if nothing was sent
+   * @throws io.novakms.cli.CommandException if the share was sent, and the outcome is unknown
    */
   boolean give(Purpose purpose, Optional<String> warning, BooleanSupplier agrees) {
     SecretShare share = key.open(copy.file());
@@ -77,7 +78,7 @@ record ShareDelivery(
   }
 
   private ObjectNode offer(Purpose purpose, SecretShare share, ShareReceiver hybrid) {
-    return key.hybridForm(new ShareOffer(purpose, copy.file(), share, clock.instant()), hybrid);
+    return key.hybridForm(new ShareOffer(purpose, copy.file(), share, Instant.now()), hybrid);
   }
 
   /** Returns the node's signed hybrid key. */
@@ -154,7 +155,7 @@ record ShareDelivery(
     try {
       answer = node.post(ShareOffer.ROUTE, envelope);
     } catch (ToolException e) {
-      throw new UnknownOutcomeException(e.getMessage());
+      throw ShareResponse.unknownOutcome(e.getMessage());
     }
     return ShareResponse.open(
         answer, key, receiver, ShareOffer.bindingOf(Envelope.parse(envelope)));

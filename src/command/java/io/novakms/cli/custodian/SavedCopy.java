@@ -1,4 +1,4 @@
-package io.novakms.custodian;
+package io.novakms.cli.custodian;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;
@@ -26,9 +26,9 @@ record SavedCopy(Path path, CustodyFile file, List<OriginRecord> origins) {
    * @throws ToolException if it can't be read
    * @throws KmsException if it is not a custody file
    */
-  static SavedCopy read(Path path, CryptoProviders crypto) {
+  static SavedCopy read(Path path) {
     byte[] bytes = ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file");
-    CustodyFile file = new CustodyFileReader(crypto).read(bytes);
+    CustodyFile file = new CustodyFileReader(CryptoProviders.available()).read(bytes);
     List<OriginRecord> origins = CustodyOrigins.in(bytes);
     if (origins.isEmpty() && Presence.mayBeFile(beside(path))) {
       origins =

@@ -1,4 +1,4 @@
-package io.novakms.custodian;
+package io.novakms.cli.custodian;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;

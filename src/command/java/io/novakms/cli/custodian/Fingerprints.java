@@ -1,4 +1,4 @@
-package io.novakms.custodian;
+package io.novakms.cli.custodian;
 
 import io.novakms.model.Custodian;
 import io.novakms.tool.ToolException;
