@@ -23,7 +23,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Calls the nodes of a cluster in turn until one of them gives a final response: a success, or a
  * sealed refusal that another node would repeat. A write must be {@linkplain Change#once named}, so
- * that it takes effect once however often it is sent. {@link Pauses} says how often that is.
+ * that it takes effect once however often it is sent. {@link Pauses} says how often that is. Once
+ * it is configured, it is safe for use by many threads.
  */
 public final class ClusterCaller {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(15);
@@ -34,9 +35,9 @@ public final class ClusterCaller {
 
   private final List<NodeCaller> nodes;
   private final Consumer<NodeAddress> check;
-  private final Optional<Supplier<ObjectNode>> attestation;
-  private final Supplier<Duration> timeLeft;
-  private final Runnable onBusy;
+  private Optional<Supplier<ObjectNode>> attestation = Optional.empty();
+  private Supplier<Duration> timeLeft = () -> Pauses.DEADLINE;
+  private Runnable onBusy = () -> {};
 
   /** Calls that met a busy node take turns, or their probes would use up all that it allows. */
   private final Semaphore turnAtBusyNode = new Semaphore(1, true);
@@ -49,23 +50,12 @@ public final class ClusterCaller {
    * CallException}. There must be at least one node.
    */
   public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
-    this(nodes, check, Optional.empty(), () -> Pauses.DEADLINE, () -> {});
-  }
 
-  private ClusterCaller(
-      List<NodeCaller> nodes,
-      Consumer<NodeAddress> check,
-      Optional<Supplier<ObjectNode>> attestation,
-      Supplier<Duration> timeLeft,
-      Runnable onBusy) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a cluster must have at least one node");
     }
     this.nodes = List.copyOf(nodes);
     this.check = check;
-    this.attestation = attestation;
-    this.timeLeft = timeLeft;
-    this.onBusy = onBusy;
   }
 
   /** Begins the next call at a random node, so that a fleet's commands spread over the cluster. */
@@ -73,26 +63,25 @@ public final class ClusterCaller {
     lastServing.set(ThreadLocalRandom.current().nextInt(nodes.size()));
   }
 
-  /** Returns a caller that repeats a request with {@code proof} if a node asks for attestation. */
-  public ClusterCaller attesting(Supplier<ObjectNode> proof) {
-    return new ClusterCaller(nodes, check, Optional.of(proof), timeLeft, onBusy);
+  /** Repeats a request with {@code proof} if a node asks for attestation. */
+  public void attestWith(Supplier<ObjectNode> proof) {
+    attestation = Optional.of(proof);
   }
 
-  /** Returns a caller that waits for busy nodes no longer than {@code left} says. */
-  public ClusterCaller within(Supplier<Duration> left) {
-    return new ClusterCaller(nodes, check, attestation, left, onBusy);
+  /** Waits for busy nodes no longer than {@code left} says. */
+  public void limitWaits(Supplier<Duration> left) {
+    timeLeft = left;
   }
 
-  /** Returns a caller that tells {@code progress} once that it waits for a busy node. */
-  public ClusterCaller reportingTo(Consumer<String> progress) {
+  /** Tells {@code progress} once that this caller waits for a busy node. */
+  public void reportTo(Consumer<String> progress) {
     AtomicBoolean isReported = new AtomicBoolean();
-    Runnable report =
+    onBusy =
         () -> {
           if (!isReported.getAndSet(true)) {
             progress.accept("Waiting, because a node is busy or limits this caller's rate.");
           }
         };
-    return new ClusterCaller(nodes, check, attestation, timeLeft, report);
   }
 
   /**

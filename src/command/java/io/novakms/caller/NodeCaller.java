@@ -319,9 +319,7 @@ public final class NodeCaller {
     URI url = URI.create(node.url() + request.route());
     PeerHttp.Request http = new PeerHttp.Request(request.method(), url, headers, request.body());
     PeerHttp.Answer response = transport.send(http, timeLeft(deadline));
-    Binding binding = Binding.of(request.method(), request.route(), request.signature());
-    ResponseCheck check =
-        new ResponseCheck(node, keys, binding, request.signature(), request.opener());
+    ResponseCheck check = new ResponseCheck(node, keys, request);
     try {
       return request.opener() instanceof ResponseOpener.OfChannel
           ? opened(response, check)

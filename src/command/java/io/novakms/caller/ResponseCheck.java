@@ -20,12 +20,8 @@ import tools.jackson.databind.node.MissingNode;
  *
  * @param node the node that was called
  * @param keys the caller's keys
- * @param binding the request
- * @param signature the request's signature, as it was sent
- * @param opener decrypts the response
  */
-record ResponseCheck(
-    NodeAddress node, CallerKeys keys, Binding binding, String signature, ResponseOpener opener) {
+record ResponseCheck(NodeAddress node, CallerKeys keys, SignedRequest request) {
   /** Statuses that a node may send before it knows the caller. They never mean "no value". */
   private static final Set<Integer> UNSEALED = Set.of(403, 429, 500, 502, 503, 504);
 
@@ -61,7 +57,7 @@ record ResponseCheck(
     if (signed.isEmpty() && response.status() >= 400) {
       return false;
     }
-    String message = ProofOfPossession.responseMessage(signature, node.wallet());
+    String message = ProofOfPossession.responseMessage(request.signature(), node.wallet());
     try {
       if (keys.signerOf(message, signed.orElse("")).equals(node.wallet())) {
         return true;
@@ -99,7 +95,8 @@ record ResponseCheck(
   }
 
   private boolean provesNotAdmin(PeerHttp.Answer response) {
-    String message = ProofOfPossession.notAdminMessage(signature, keys.wallet(), node.wallet());
+    String message =
+        ProofOfPossession.notAdminMessage(request.signature(), keys.wallet(), node.wallet());
     try {
       return response
           .head()
@@ -114,11 +111,11 @@ record ResponseCheck(
   private JsonNode open(int status, JsonNode envelope) {
     JsonNode content;
     try {
-      content = json(opener.open(keys, status, envelope));
+      content = json(request.opener().open(keys, status, envelope));
     } catch (DecryptionException | IllegalArgumentException e) {
       throw CallException.untrusted(
           status,
-          opener instanceof ResponseOpener.OfChannel
+          request.opener() instanceof ResponseOpener.OfChannel
               ? "the response is not sealed for this request in the node's channel"
               : "the response is not sealed with the node's registered key",
           e);
@@ -127,6 +124,7 @@ record ResponseCheck(
     if (!bound.path("grant").asString("").equals(keys.grant().map(GrantToken::id).orElse(""))) {
       throw CallException.untrusted(status, "the response does not name the caller's grant", null);
     }
+    Binding binding = Binding.of(request.method(), request.route(), request.signature());
     boolean fits =
         node.binds() || !bound.isMissingNode()
             ? binding.isOfAnswerToPeer(bound, status)

@@ -26,11 +26,6 @@ public record ChildProcess(Process process, Duration patience) {
     return child;
   }
 
-  /** Makes this process survive SIGHUP. Programs that it starts from now on inherit that. */
-  public static void ignoreHangUps() {
-    JarLauncher.ignoreSignal("HUP");
-  }
-
   /** Returns the exit status, which is 128 + N after signal N. An interrupt stops the program. */
   public int await() {
     try {

@@ -172,7 +172,9 @@ public final class ClusterNodes implements AutoCloseable {
             : node -> {};
     List<NodeCaller> selected =
         select.apply(nodes).stream().map(caller).map(one -> one.withChannels(channels)).toList();
-    return new ClusterCaller(selected, check).reportingTo(options::progress);
+    ClusterCaller cluster = new ClusterCaller(selected, check);
+    cluster.reportTo(options::progress);
+    return cluster;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import io.novakms.caller.CallException;
 import io.novakms.model.KmsException;
-import io.novakms.tool.StandardStreams;
 import io.novakms.tool.ToolException;
 
 /** The exit codes of {@code nova-kms}. Scripts rely on their numbers. */
@@ -13,7 +12,7 @@ public enum ExitCode {
   UNAVAILABLE(3, "A node or provider did not answer. A change may or may not have taken effect."),
   NOT_FOUND(4, "The key, secret or policy does not exist."),
   INTERNAL(70, "An unexpected error occurred in nova-kms."),
-  OUTPUT_LOST(StandardStreams.OUTPUT_LOST, "The command ran, but its output could not be written.");
+  OUTPUT_LOST(74, "The command ran, but its output could not be written.");
 
   private final int number;
   private final String meaning;

@@ -5,6 +5,7 @@ import static io.novakms.tool.Checks.require;
 import io.novakms.cli.prompt.Prompt;
 import io.novakms.cli.prompt.Prompt.Kind;
 import io.novakms.config.TypedText;
+import io.novakms.crypto.JsonMappers;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.ByteArrayInputStream;
@@ -17,6 +18,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads secrets and confirmations. A secret comes from a file, standard input or a prompt, never
@@ -27,6 +33,7 @@ public final class Input {
   private static final Set<String> NAMES_OF_STANDARD_INPUT =
       Set.of("-", "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0");
   private static final int MAX_PASSWORD_BYTES = 4096;
+  private static final int MAX_JSON_BYTES = 1 << 20;
   private static final int MAX_TYPED_FILE_BYTES = 16 << 20;
 
   private final Shell shell;
@@ -51,8 +58,39 @@ public final class Input {
   }
 
   /** As {@link #bytes}, for a text file. */
-  public String text(Path file, int maxBytes) {
+  private String text(Path file, int maxBytes) {
     return ToolFiles.text(nameOf(file), bytes(file, maxBytes));
+  }
+
+  /** As {@link #json(Path, int)}, for a small file such as a policy. */
+  public JsonNode json(Path file) {
+    return json(file, MAX_JSON_BYTES);
+  }
+
+  /**
+   * As {@link #bytes}, for one JSON object as editors and shells save it.
+   *
+   * @throws ToolException with the position of any syntax error, if the file holds anything else
+   */
+  public JsonNode json(Path file, int maxBytes) {
+    String text = text(file, maxBytes);
+    try {
+      JsonNode json =
+          JsonMappers.DEFAULT
+              .reader()
+              .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .readTree(text);
+      require(json.isObject(), file + " must contain one JSON object");
+      return json;
+    } catch (JacksonException e) {
+      TokenStreamLocation at = e.getLocation();
+      throw new ToolException(
+          file
+              + " is not valid JSON"
+              + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
+              + ". Look for a duplicate member, a comment, a trailing comma or a curly quote");
+    }
   }
 
   /** Computes a result from a stream, which it does not close. */

@@ -26,6 +26,8 @@ public final class JarLauncher {
   /** The system property that names the directory of the unpacked libraries. */
   static final String LIBRARIES_PROPERTY = "nova-kms.libraries";
 
+  static final String SIGNAL_HANDLER = "sun.misc.SignalHandler";
+
   /** Payara's own main class calls this one, but exits with 0 if it throws. */
   private static final String SERVER = "fish.payara.micro.boot.PayaraMicroLauncher";
 
@@ -48,7 +50,7 @@ public final class JarLauncher {
   }
 
   private static void startNode(String[] args) throws ReflectiveOperationException {
-    ignoreSignal("HUP");
+    ignoreHangUps();
     System.getProperties().putIfAbsent("kms.exit.on.failed.start", "true");
     try {
       run(Class.forName(SERVER), args);
@@ -76,25 +78,21 @@ public final class JarLauncher {
     program.getMethod("main", String[].class).invoke(null, (Object) args);
   }
 
-  /**
-   * Ignores a signal. The JDK's only API for that is not standard, so this uses reflection.
-   *
-   * @return false if this platform has no such signal, or Java does not give it up
-   */
-  static boolean ignoreSignal(String name) {
+  /** Makes this process survive SIGHUP. Programs that it starts from now on inherit that. */
+  public static void ignoreHangUps() {
     try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      signal
-          .getMethod("handle", signal, handler)
-          .invoke(
-              null,
-              signal.getConstructor(String.class).newInstance(name),
-              handler.getField("SIG_IGN").get(null));
-      return true;
+      handle("HUP", Class.forName(SIGNAL_HANDLER).getField("SIG_IGN").get(null));
     } catch (ReflectiveOperationException e) {
-      return false;
+      // This platform has no such signal, or Java does not give it up.
     }
+  }
+
+  /** Returns the replaced handler. The JDK's only API is not standard, so this uses reflection. */
+  static Object handle(String name, Object handler) throws ReflectiveOperationException {
+    Class<?> signal = Class.forName("sun.misc.Signal");
+    return signal
+        .getMethod("handle", signal, Class.forName(SIGNAL_HANDLER))
+        .invoke(null, signal.getConstructor(String.class).newInstance(name), handler);
   }
 
   /** Java can't load classes from nested jars, so they are unpacked until the command ends. */

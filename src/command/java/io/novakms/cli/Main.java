@@ -5,8 +5,8 @@ import io.novakms.config.TypedPath;
 import io.novakms.config.TypedUrl;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.tool.ProcessOutput;
 import io.novakms.tool.ProcessText;
-import io.novakms.tool.StandardStreams;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.WindowsArguments;
@@ -37,7 +37,7 @@ public final class Main {
     // Users should see the command's output, and not the log of its libraries.
     LogManager.getLogManager().reset();
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    StandardStreams.install();
+    ProcessOutput.install();
     try {
       System.exit(Utf8Locale.restart(args).orElseGet(() -> runInThisProcess(args)));
     } catch (ToolException e) {
@@ -58,9 +58,7 @@ public final class Main {
   public static int run(Shell shell, String... args) {
     CommandLine line = commandLine(shell, args);
     int status = line.execute(withHyphens(line, args));
-    boolean isProduct = Products.isPrintedBy(line.getParseResult());
-    status = StandardStreams.checked(status, shell.out(), shell.err(), isProduct);
-    return isProduct ? JavaWarnings.checked(status, shell.err()) : status;
+    return Products.checked(status, line.getParseResult(), shell);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import io.novakms.tool.ProcessOutput;
+import java.io.PrintStream;
 import java.util.Set;
 import picocli.CommandLine.ParseResult;
 
@@ -30,8 +32,29 @@ final class Products {
 
   private Products() {}
 
+  /**
+   * Returns the exit status of a command that would end with {@code status}, and reports any output
+   * that was lost. A failure of the command keeps its status. A closed pipe loses only a product.
+   */
+  static int checked(int status, ParseResult parsed, Shell shell) {
+    boolean isProduct = isPrintedBy(parsed);
+    int lost = ExitCode.OUTPUT_LOST.number();
+    PrintStream out = shell.out();
+    if (status == lost || !(isProduct ? ProcessOutput.isCutOff(out) : out.checkError())) {
+      return isProduct ? JavaWarnings.checked(status, shell.err()) : status;
+    }
+    PrintStream err = shell.err();
+    err.println(
+        "Standard output can't be written, so the result is missing or incomplete. "
+            + (ProcessOutput.hasLostReader(out)
+                ? "The pipe's reader left early"
+                : "Check that the disk has space")
+            + ". Any change that the command made has taken effect");
+    return status == ExitCode.OK.number() ? lost : status;
+  }
+
   /** Returns whether the command line, which is null if it was malformed, prints a product. */
-  static boolean isPrintedBy(ParseResult parsed) {
+  private static boolean isPrintedBy(ParseResult parsed) {
     boolean isProduct = false;
     for (ParseResult part = parsed; part != null; part = part.subcommand()) {
       if (part.isUsageHelpRequested() || part.isVersionHelpRequested()) {

@@ -1,6 +1,5 @@
 package io.novakms.cli;
 
-import io.novakms.cli.keys.JsonFile;
 import io.novakms.model.AppId;
 import io.novakms.registrar.AppExport;
 import io.novakms.registrar.AppImport;
@@ -47,7 +46,7 @@ final class RegistryImportCommand extends RegistryCommand.Sending {
 
   @Override
   protected ExitCode run() {
-    AppExport export = AppExport.parse(JsonFile.read(input(), file, MAX_BYTES));
+    AppExport export = AppExport.parse(input().json(file, MAX_BYTES));
     return asOwner(owner -> new AppImport(owner, export, kmsApp).run(dryRun));
   }
 }

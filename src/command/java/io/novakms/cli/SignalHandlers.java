@@ -15,7 +15,6 @@ import java.util.function.Consumer;
  * this class uses reflection. It skips a signal that the platform lacks or Java does not give up.
  */
 final class SignalHandlers {
-  private static final String HANDLER = "sun.misc.SignalHandler";
 
   private final Map<String, Object> former = new HashMap<>();
 
@@ -41,7 +40,8 @@ final class SignalHandlers {
               .bindTo(action);
       return Optional.of(
           MethodHandleProxies.asInterfaceInstance(
-              Class.forName(HANDLER), MethodHandles.dropArguments(run, 0, Object.class)));
+              Class.forName(JarLauncher.SIGNAL_HANDLER),
+              MethodHandles.dropArguments(run, 0, Object.class)));
     } catch (ReflectiveOperationException e) {
       return Optional.empty();
     }
@@ -49,11 +49,7 @@ final class SignalHandlers {
 
   private static Optional<Object> replace(String name, Object handler) {
     try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      return Optional.ofNullable(
-          signal
-              .getMethod("handle", signal, Class.forName(HANDLER))
-              .invoke(null, signal.getConstructor(String.class).newInstance(name), handler));
+      return Optional.ofNullable(JarLauncher.handle(name, handler));
     } catch (ReflectiveOperationException e) {
       return Optional.empty();
     }

@@ -53,7 +53,7 @@ final class Utf8Locale {
     }
     try {
       if (args[0].equals("server")) {
-        ChildProcess.ignoreHangUps();
+        JarLauncher.ignoreHangUps();
       }
       if (Set.of("run", "dev").contains(args[0])) {
         RunnableJar.removeLibraries();

@@ -20,7 +20,11 @@ public record DevApp(AppId id, TeeKeys keys, URI capsuleUrl, AppKeyFiles files) 
   }
 
   /** Users' policies contain the measurement and the signer, so these names must never change. */
+  static String nameOf(AppId app) {
+    return "app-" + app;
+  }
+
   static EnclaveImage imageOf(AppId app) {
-    return EnclaveImage.named("app-" + app).signedBy("signer of app-" + app);
+    return EnclaveImage.named(nameOf(app)).signedBy("signer of " + nameOf(app));
   }
 }

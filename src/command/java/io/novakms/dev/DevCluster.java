@@ -5,7 +5,6 @@ import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.WalletKey;
-import io.novakms.dev.DevContracts.Registration;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.CapsuleIdentity;
@@ -61,14 +60,11 @@ public final class DevCluster implements AutoCloseable {
     DevNode node =
         own(new DevNode(settings, nodeKeys, options.listen(), options.port(), work, true));
     this.warnings = node.warnings();
-    this.address =
-        new NodeAddress(
-            node.url(), nodeKeys.walletKey().wallet(), nodeKeys.envelopeKeys().publicKey());
+    this.address = addressOf(node.url(), nodeKeys);
 
     startApps(options, keys, directory);
-    List<Registration> instances = new ArrayList<>();
-    instances.add(registration("nova-kms", node.url(), nodeKeys));
-    apps.forEach(app -> instances.add(registration(name(app.id()), app.capsuleUrl(), app.keys())));
+    List<NodeAddress> instances = new ArrayList<>(List.of(address));
+    apps.forEach(app -> instances.add(addressOf(app.capsuleUrl(), app.keys())));
     MasterSecret secret = MasterSecret.of(masterSecret);
     Clock clock = Clock.systemUTC();
     DevContracts contracts =
@@ -222,22 +218,19 @@ public final class DevCluster implements AutoCloseable {
     HttpTransport transport = own(new HttpTransport(Optional.empty()));
     for (int number = 2; number < 2 + options.apps(); number++) {
       AppId id = AppId.of(number);
-      TeeKeys instance = keys.instance(name(id));
+      String name = DevApp.nameOf(id);
+      TeeKeys instance = keys.instance(name);
       CapsuleIdentity identity = CapsuleIdentity.of(instance);
       int port = options.portAfter(number);
       CapsuleEmulator capsule =
           own(new CapsuleEmulator(identity, options.listen(), port, authority, DevApp.imageOf(id)));
       capsule.useKms(() -> List.of(address), transport);
-      capsule.useStorage(directory.resolve(name(id)).resolve("s3"));
-      apps.add(new DevApp(id, instance, capsule.url(), directory.write(name(id), instance)));
+      capsule.useStorage(directory.resolve(name).resolve("s3"));
+      apps.add(new DevApp(id, instance, capsule.url(), directory.write(name, instance)));
     }
   }
 
-  private static Registration registration(String name, URI url, TeeKeys keys) {
-    return new Registration(name, url, keys.walletKey().wallet(), keys.envelopeKeys().publicKey());
-  }
-
-  private static String name(AppId app) {
-    return "app-" + app;
+  private static NodeAddress addressOf(URI url, TeeKeys keys) {
+    return new NodeAddress(url, keys.walletKey().wallet(), keys.envelopeKeys().publicKey());
   }
 }

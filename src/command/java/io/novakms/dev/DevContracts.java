@@ -2,12 +2,11 @@ package io.novakms.dev;
 
 import static io.novakms.registry.rpc.ContractRead.callData;
 
+import io.novakms.caller.NodeAddress;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,15 +47,12 @@ final class DevContracts {
   private final Address owner;
   private final Uint256 createdAt;
 
-  /** The public record of an instance. */
-  record Registration(String name, URI url, Wallet wallet, TeePublicKey key) {}
-
   /**
    * Registers {@code instances}, the node first.
    *
    * @param createdAt the date of every record, in seconds since the epoch
    */
-  DevContracts(Wallet owner, SecretHash hash, List<Registration> instances, long createdAt) {
+  DevContracts(Wallet owner, SecretHash hash, List<NodeAddress> instances, long createdAt) {
     this.owner = address(owner);
     this.createdAt = new Uint256(createdAt);
     define(KMS_REGISTRY, this.owner, "owner");
@@ -67,7 +63,7 @@ final class DevContracts {
     define(APP_REGISTRY, new Uint256(instances.size()), "appCount");
     define(APP_REGISTRY, new Uint256(instances.size()), "instanceCount");
     for (int i = 0; i < instances.size(); i++) {
-      register(new Uint256(i + 1), instances.get(i), i == 0 ? KMS_REGISTRY : Wallet.NOBODY);
+      register(AppId.of(i + 1), instances.get(i));
     }
   }
 
@@ -86,15 +82,17 @@ final class DevContracts {
         .or(() -> asksForWallet ? Optional.of(encode(noInstance())) : Optional.empty());
   }
 
-  private void register(Uint256 id, Registration registered, Wallet contract) {
+  private void register(AppId appId, NodeAddress registered) {
+    boolean isKms = appId.equals(KMS_APP);
+    Uint256 id = new Uint256(appId.value());
     Address wallet = address(registered.wallet());
     DynamicStruct app =
         new DynamicStruct(
             id,
             owner,
             Bytes32.DEFAULT,
-            address(contract),
-            new Utf8String(registered.name()),
+            address(isKms ? KMS_REGISTRY : Wallet.NOBODY),
+            new Utf8String(isKms ? "nova-kms" : DevApp.nameOf(appId)),
             FIRST_VERSION,
             createdAt,
             ACTIVE,
@@ -118,7 +116,7 @@ final class DevContracts {
             FIRST_VERSION,
             owner,
             new Utf8String(registered.url().toString()),
-            new DynamicBytes(registered.key().spki()),
+            new DynamicBytes(registered.publicKey().spki()),
             wallet,
             new Bool(true),
             ACTIVE,

@@ -1,6 +1,7 @@
 package io.novakms.dev;
 
 import io.novakms.config.TypedText;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Hex;
 import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ToolException;
@@ -11,7 +12,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +67,7 @@ record DevDirectory(Path path, boolean isTemporary, FileChannel lock) implements
   String seed(Optional<String> wanted) throws IOException {
     Path file = path.resolve("seed");
     if (Files.notExists(file)) {
-      byte[] random = new byte[SEED_BYTES];
-      new SecureRandom().nextBytes(random);
+      byte[] random = CryptoProviders.available().randomBytes(SEED_BYTES);
       ToolFiles.createForOwner(file, wanted.map(TypedText::stripped).orElse(Hex.encode(random)));
     }
     String saved = TypedText.stripped(ToolFiles.text(file, Files.readAllBytes(file)));

@@ -2,12 +2,11 @@ package io.novakms.tool;
 
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.Provider;
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
-import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
+import io.novakms.registry.tx.PatientRpc;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -31,8 +29,6 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
 
   /** An old block is watched for one slot of Ethereum, because the local clock may be ahead. */
   private static final Duration MIN_WATCH = Duration.ofSeconds(13);
-
-  private static final Duration POLL = Duration.ofSeconds(1);
 
   /** Timestamps have whole seconds, so an interval of a quarter of a second needs many blocks. */
   private static final int SAMPLE_BLOCKS = 200;
@@ -62,20 +58,15 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
    * follow, so unless the newest two are empty and recent, it waits for another one.
    *
    * @param id the id that the provider has reported
-   * @param reader makes a call to {@code rpc}, and repeats it after a failure
    * @param progress is told before a wait, which lasts at most {@link #MAX_SILENCE}
    * @throws ChainException if the provider does not return the blocks
    */
   public static ChainPace measure(
-      JsonRpc rpc,
-      BigInteger id,
-      Function<RpcCall, RpcResponse> reader,
-      Clock clock,
-      Consumer<String> progress) {
-    if (minesOnDemand(reader)) {
+      PatientRpc rpc, BigInteger id, Clock clock, Consumer<String> progress) {
+    if (minesOnDemand(rpc)) {
       return new ChainPace(id, Production.ON_DEMAND, Optional.empty());
     }
-    Blocks blocks = new Blocks(rpc, reader);
+    Blocks blocks = new Blocks(rpc);
     Block head = blocks.read("latest");
     Optional<Duration> mean = blocks.meanInterval(head);
     if (!head.transactions().isArray()) {
@@ -104,9 +95,9 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
         && idle.toSeconds() <= meanSeconds * TOLERANCE;
   }
 
-  private static boolean minesOnDemand(Function<RpcCall, RpcResponse> reader) {
+  private static boolean minesOnDemand(PatientRpc rpc) {
     try {
-      return Provider.AUTOMINE.stream().map(reader).anyMatch(Provider::isTrue);
+      return Provider.AUTOMINE.stream().map(rpc::read).anyMatch(Provider::isTrue);
     } catch (ChainException e) {
       // Some hosted providers refuse a whole request that names a development chain's method.
       return false;
@@ -124,7 +115,7 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
   }
 
   /** Reads blocks. No measurement uses the genesis block, whose timestamp is arbitrary. */
-  private record Blocks(JsonRpc rpc, Function<RpcCall, RpcResponse> reader) {
+  private record Blocks(PatientRpc rpc) {
     Optional<Duration> meanInterval(Block head) {
       long count = Math.min(SAMPLE_BLOCKS, head.header().number() - 1);
       return count < 1
@@ -149,9 +140,9 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
     }
 
     Optional<Block> awaitNext(Block head, Duration limit) {
-      long start = rpc.ticker().nanos();
-      while (rpc.ticker().nanos() - start < limit.toNanos()) {
-        rpc.pause(POLL);
+      long start = rpc.nanos();
+      while (rpc.nanos() - start < limit.toNanos()) {
+        rpc.pause();
         Block newest = read("latest");
         if (newest.header().number() > head.header().number()) {
           return Optional.of(newest);
@@ -166,10 +157,12 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
 
     Block read(String number) {
       try {
-        JsonNode json = rpc.result(reader.apply(RpcCall.of("eth_getBlockByNumber", number, false)));
+        RpcCall call = RpcCall.of("eth_getBlockByNumber", number, false);
+        JsonNode json = rpc.provider().result(rpc.read(call));
         return new Block(ChainBlock.translate(json), json.path("transactions"));
       } catch (UnreadableException e) {
-        throw new ChainException(rpc.name() + " returned no usable block: " + e.getMessage(), e);
+        throw new ChainException(
+            rpc.provider().name() + " returned no usable block: " + e.getMessage(), e);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.novakms.tool;
 
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -37,6 +38,14 @@ public final class ProcessOutput extends PrintStream {
     this.target = target;
   }
 
+  /** Makes both streams UTF-8 in every locale. A Windows console keeps its code page. */
+  public static void install() {
+    if (File.separatorChar == '/') {
+      System.setOut(new ProcessOutput(FileDescriptor.out));
+      System.setErr(new ProcessOutput(FileDescriptor.err));
+    }
+  }
+
   /** Returns whether a write to {@code out} has failed, also because a pipe was closed. */
   public static boolean isCutOff(PrintStream out) {
     return out.checkError() || hasLostReader(out);
@@ -50,7 +59,8 @@ public final class ProcessOutput extends PrintStream {
     }
   }
 
-  static boolean hasLostReader(PrintStream out) {
+  /** Returns whether {@code out} is a pipe that its reader has closed. */
+  public static boolean hasLostReader(PrintStream out) {
     return out instanceof ProcessOutput own && own.target.isClosed;
   }
 

@@ -9,6 +9,7 @@ import io.novakms.registry.SkippedPauses;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.Quantity;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.TestParts;
 import io.novakms.tool.ChainPace.Production;
@@ -87,7 +88,7 @@ class ChainPaceTest {
                     ChainListener.NONE)
                 .get(0)) {
       return ChainPace.measure(
-          rpc, BigInteger.TEN, rpc::call, Clock.fixed(now, ZoneOffset.UTC), text -> {});
+          new PatientRpc(rpc), BigInteger.TEN, Clock.fixed(now, ZoneOffset.UTC), text -> {});
     }
   }
 

@@ -69,9 +69,8 @@ abstract class AppCommand extends Subcommand {
         nodes.requireChannels();
       }
       ClusterCaller app = nodes.asApp(caller, UnaryOperator.identity());
-      run(
-          app.attesting(
-              () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
+      app.attestWith(() -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch());
+      run(app);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.novakms.cli.app;
 
 import io.novakms.caller.ClusterCaller;
-import io.novakms.cli.keys.JsonFile;
 import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
@@ -34,6 +33,6 @@ abstract class CipherCommand extends AppCommand {
       throw new ToolException("--policy must name a file, because standard input is for the value");
     }
     return new AppCipher(
-        nodes, policy.map(path -> Policy.parse(JsonFile.read(input(), path, MAX_INPUT_BYTES))));
+        nodes, policy.map(path -> Policy.parse(input().json(path, MAX_INPUT_BYTES))));
   }
 }

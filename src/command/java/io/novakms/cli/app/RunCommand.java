@@ -8,7 +8,6 @@ import io.novakms.cli.LauncherPipe;
 import io.novakms.cli.RunnableJar;
 import io.novakms.cli.UserProgram;
 import io.novakms.cli.Wait;
-import io.novakms.cli.keys.JsonFile;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
@@ -97,8 +96,10 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
 
   /** Reads every secret anew, because one may have been replaced while another was awaited. */
   @Override
-  void run(ClusterCaller cluster) {
-    ClusterCaller nodes = waitSeconds == 0 ? cluster : cluster.within(wait::left);
+  void run(ClusterCaller nodes) {
+    if (waitSeconds != 0) {
+      nodes.limitWaits(wait::left);
+    }
     nodes.startAtRandomNode();
     Map<SecretName, byte[]> found =
         new SecretReader(nodes, policy, read, this::progress)
@@ -159,6 +160,6 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
     if (file.toString().equals("-")) {
       throw new ToolException("--policy must name a file, because the program gets standard input");
     }
-    return Policy.parse(JsonFile.read(input(), file, MAX_INPUT_BYTES));
+    return Policy.parse(input().json(file, MAX_INPUT_BYTES));
   }
 }

@@ -4,7 +4,6 @@ import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import io.novakms.cli.keys.GenerationOption;
-import io.novakms.cli.keys.JsonFile;
 import io.novakms.crypto.MessageDigests;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Hex;
@@ -165,6 +164,6 @@ public final class SignCommand extends AppCommand {
   }
 
   private JsonNode json(Path file) {
-    return JsonFile.read(input(), file, MAX_INPUT_BYTES);
+    return input().json(file, MAX_INPUT_BYTES);
   }
 }

@@ -81,7 +81,7 @@ final class KeyShowCommand extends Subcommand {
     }
     GenerationOption.Choice generation = generationOption.choice();
     Optional<Policy> policy =
-        Optional.ofNullable(policyFile).map(path -> Policy.parse(JsonFile.read(input(), path)));
+        Optional.ofNullable(policyFile).map(path -> Policy.parse(input().json(path)));
     ObjectNode request =
         Output.object().put("key", name).put("algorithm", algorithm.word()).put("proof", true);
     policy.ifPresent(given -> request.set("policy", given.json()));

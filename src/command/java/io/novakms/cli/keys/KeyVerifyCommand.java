@@ -100,11 +100,11 @@ final class KeyVerifyCommand extends Subcommand {
     if (measurements.isEmpty()) {
       progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
     }
-    PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
+    PublishedKey key = PublishedKey.parse(input().json(file));
     AppKeyStatement statement = key.statement();
     PublishedKey.require(app.equals(statement.app()), "it is for app " + statement.app());
     if (policyFile != null) {
-      Policy expected = Policy.parse(JsonFile.read(input(), policyFile));
+      Policy expected = Policy.parse(input().json(policyFile));
       PublishedKey.require(
           statement.policyHash().equals(Optional.of(expected.hash())),
           "the key does not have the policy in " + policyFile);

@@ -104,7 +104,7 @@ final class PolicyCheckCommand extends Subcommand {
 
   @Override
   protected ExitCode run() {
-    Policy policy = Policy.parse(JsonFile.read(input(), file));
+    Policy policy = Policy.parse(input().json(file));
     List<String> explanation = PolicySentences.of(policy, tokens());
     List<String> warnings = PolicyWarnings.of(policy);
     Optional<Verdict> verdict = Optional.ofNullable(request).map(any -> test(policy, signable()));
@@ -133,10 +133,10 @@ final class PolicyCheckCommand extends Subcommand {
 
   private Signable signable() {
     if (request.transaction != null) {
-      return EthereumTransaction.parse(JsonFile.read(input(), request.transaction));
+      return EthereumTransaction.parse(input().json(request.transaction));
     }
     if (request.typedData != null) {
-      return TypedData.parse(JsonFile.read(input(), request.typedData));
+      return TypedData.parse(input().json(request.typedData));
     }
     return Signable.message(
         SigningAlgorithm.SECP256K1, request.message.getBytes(StandardCharsets.UTF_8));

@@ -26,7 +26,7 @@ record BlockRules(List<MemberSafety> members, Inspection found) {
     try {
       BigInteger id = rpc.quantity(RpcCall.of("eth_chainId"));
       isDevelopment = ChainIds.isDevelopment(id);
-      check(ChainPace.measure(rpc.provider(), id, rpc::read, Clock.systemUTC(), progress));
+      check(ChainPace.measure(rpc, id, Clock.systemUTC(), progress));
     } catch (ChainException e) {
       found.warn(
           "chain_not_checked",

@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import io.novakms.caller.CallException;
 import io.novakms.caller.Transport;
-import io.novakms.cli.Wait;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.ServiceVerdict.Refusal;
 import java.net.URI;
@@ -14,7 +13,6 @@ import java.util.stream.Stream;
 /** Finds the members that can't reach another member, by their own reports. */
 final class BrokenLinks {
   private static final int MAX_RECHECKS = 5;
-  private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Set<String> ABOUT_OTHERS = Set.of("no_majority", "not_caught_up");
@@ -36,12 +34,9 @@ final class BrokenLinks {
    * <p>A report can be older than the start of the member that it misses. A member that misses a
    * running one, or lacks a majority that the others report, is therefore asked to probe again, for
    * a few seconds.
+   *
+   * @param pause waits for the probes
    */
-  static List<MemberReport> rechecked(List<MemberReport> members, Transport transport) {
-    return rechecked(members, transport, () -> Wait.sleep(PAUSE));
-  }
-
-  /** As above, with another way to wait for the probes. */
   static List<MemberReport> rechecked(
       List<MemberReport> members, Transport transport, Runnable pause) {
     List<MemberReport> reports = members;

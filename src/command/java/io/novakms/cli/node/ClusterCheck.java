@@ -2,6 +2,8 @@ package io.novakms.cli.node;
 
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.LastKnownNodes;
+import io.novakms.cli.Wait;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +15,8 @@ import java.util.Optional;
  * @param staleSince when the registry last listed these members; empty if it lists them now
  */
 record ClusterCheck(ClusterView view, List<BrokenLinks.Link> broken, Optional<Instant> staleSince) {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
   /** Checks the members that the registry lists now. */
   static ClusterCheck of(ClusterNodes nodes) {
     return of(ClusterView.read(nodes), nodes, Optional.empty());
@@ -24,7 +28,8 @@ record ClusterCheck(ClusterView view, List<BrokenLinks.Link> broken, Optional<In
   }
 
   private static ClusterCheck of(ClusterView view, ClusterNodes nodes, Optional<Instant> since) {
-    List<MemberReport> members = BrokenLinks.rechecked(view.members(), nodes.transport());
+    List<MemberReport> members =
+        BrokenLinks.rechecked(view.members(), nodes.transport(), () -> Wait.sleep(PAUSE));
     return new ClusterCheck(
         new ClusterView(members, view.superseded()), BrokenLinks.among(members), since);
   }

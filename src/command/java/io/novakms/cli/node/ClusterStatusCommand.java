@@ -154,11 +154,6 @@ final class ClusterStatusCommand extends Subcommand {
     out.line(json.path("serving") + " of " + members.size() + needed);
     if (view.members().stream().anyMatch(member -> member.graceLeft().isPresent())) {
       out.line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
-      for (MemberReport member : view.members()) {
-        if (member.verdict().isEmpty()) {
-          member.graceCause().ifPresent(cause -> out.line("  " + member.url() + ": " + cause));
-        }
-      }
     }
     VerdictLines.of(view.members()).forEach(out::line);
     out.line("Who can obtain the master secret: " + json.path("secret_access").asString("") + ".");

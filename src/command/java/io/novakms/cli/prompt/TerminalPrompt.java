@@ -28,19 +28,13 @@ import org.jline.utils.ShutdownHooks;
  * mode for each question, because its own line editing cuts long lines and ends at a pasted line
  * break.
  */
-public final class TerminalPrompt implements Prompt {
+public record TerminalPrompt(boolean showsOutput) implements Prompt {
   /** The "bracketed paste mode" of xterm, which most terminals have. */
   private static final String MARK_PASTES = "\033[?2004h";
 
   private static final String STOP_MARKING = "\033[?2004l";
   private static final long POLL_MILLIS = 200;
   private static final Path CONTROLLING_TERMINAL = Path.of("/dev/tty");
-
-  private final boolean showsOutput;
-
-  private TerminalPrompt(boolean showsOutput) {
-    this.showsOutput = showsOutput;
-  }
 
   /**
    * Returns the prompt of this process, or nothing if its standard input is not a terminal. Only a
@@ -51,11 +45,6 @@ public final class TerminalPrompt implements Prompt {
         .filter(provider -> provider.isSystemStream(SystemStream.Input))
         .findFirst()
         .map(provider -> new TerminalPrompt(provider.isSystemStream(SystemStream.Output)));
-  }
-
-  @Override
-  public boolean showsOutput() {
-    return showsOutput;
   }
 
   @Override

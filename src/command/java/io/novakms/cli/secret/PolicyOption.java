@@ -1,7 +1,6 @@
 package io.novakms.cli.secret;
 
 import io.novakms.cli.CommandPart;
-import io.novakms.cli.keys.JsonFile;
 import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
@@ -32,7 +31,7 @@ final class PolicyOption extends CommandPart {
     if (file.toString().equals("-")) {
       throw new ToolException("--policy must name a file, because standard input is for values");
     }
-    Policy policy = Policy.parse(JsonFile.read(input(), file));
+    Policy policy = Policy.parse(input().json(file));
     if (!policy.rules().isEmpty()) {
       throw new ToolException(
           file + " has 'allow', which is for signing keys. A secret's policy has only 'callers'");

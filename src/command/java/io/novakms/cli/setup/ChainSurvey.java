@@ -53,7 +53,7 @@ record ChainSurvey(
         PatientRpc chain = new PatientRpc(rpc);
         BigInteger id = chain.quantity(RpcCall.of("eth_chainId"));
         unmeasured = Optional.of(new ChainPace(id, ChainPace.Production.UNKNOWN, Optional.empty()));
-        ChainPace pace = ChainPace.measure(rpc, id, chain::read, world.clock(), output::progress);
+        ChainPace pace = ChainPace.measure(chain, id, world.clock(), output::progress);
         return new ChainSurvey(
             providers,
             Optional.of(pace),

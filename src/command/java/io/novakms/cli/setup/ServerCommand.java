@@ -3,6 +3,7 @@ package io.novakms.cli.setup;
 import io.novakms.cli.ChildProcess;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.JarLauncher;
 import io.novakms.cli.RunnableJar;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.UserProgram;
@@ -169,7 +170,7 @@ public final class ServerCommand extends Subcommand {
   }
 
   private static int runToEnd(ProcessBuilder node) {
-    ChildProcess.ignoreHangUps();
+    JarLauncher.ignoreHangUps();
     try {
       ChildProcess child = ChildProcess.start(node, STOP_TIMEOUT, () -> {});
       RunnableJar.removeLibraries();

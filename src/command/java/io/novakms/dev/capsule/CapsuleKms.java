@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -47,11 +48,6 @@ final class CapsuleKms {
 
   private record Cluster(Supplier<List<NodeAddress>> nodes, Transport transport, CallerKeys keys) {}
 
-  /** One of the four operations. */
-  private interface Operation {
-    Response apply(Cluster cluster, JsonNode request);
-  }
-
   CapsuleKms(CapsuleIdentity identity) {
     this.identity = identity;
   }
@@ -76,7 +72,7 @@ final class CapsuleKms {
    * @throws CallException if no node answered
    */
   Optional<byte[]> read(String key) {
-    return find(connected(), key).map(Base64.getDecoder()::decode);
+    return find(key).map(Base64.getDecoder()::decode);
   }
 
   /**
@@ -85,9 +81,7 @@ final class CapsuleKms {
    * @throws CallException if no node succeeded
    */
   void write(String key, byte[] value) {
-    put(
-        connected(),
-        object().put("key", key).put("value", Base64.getEncoder().encodeToString(value)));
+    put(object().put("key", key).put("value", Base64.getEncoder().encodeToString(value)));
   }
 
   private Cluster connected() {
@@ -95,9 +89,11 @@ final class CapsuleKms {
         () -> new IllegalArgumentException("KMS integration not configured"));
   }
 
-  private Response respond(Operation operation, byte[] body) {
+  private Response respond(Function<JsonNode, Response> operation, byte[] body) {
     try {
-      return operation.apply(connected(), CapsuleServer.parse(body));
+      // The runtime reports a missing cluster before it reads the request.
+      connected();
+      return operation.apply(CapsuleServer.parse(body));
     } catch (CallException e) {
       return Response.text(BAD_REQUEST, describe(e));
     } catch (KmsException e) {
@@ -105,7 +101,7 @@ final class CapsuleKms {
     }
   }
 
-  private Response derive(Cluster known, JsonNode request) {
+  private Response derive(JsonNode request) {
     String path = filled(request, "path");
     if (path.strip().startsWith(RESERVED_PATHS)) {
       throw new IllegalArgumentException(
@@ -116,21 +112,21 @@ final class CapsuleKms {
             .put("path", path)
             .put("context", request.has("context") ? text(request, "context") : "")
             .put("length", number(request, "length", DEFAULT_LENGTH));
-    JsonNode derived = ask(known, "POST", "/kms/derive", Optional.of(body));
+    JsonNode derived = ask("POST", "/kms/derive", Optional.of(body));
     return Response.json(OK, object().put("key", derived.path("key").asString("")));
   }
 
-  private Response get(Cluster known, JsonNode request) {
-    Optional<String> value = find(known, filled(request, "key"));
+  private Response get(JsonNode request) {
+    Optional<String> value = find(filled(request, "key"));
     return Response.json(
         value.isPresent() ? OK : NOT_FOUND,
         object().put("found", value.isPresent()).put("value", value.orElse(null)));
   }
 
-  private Optional<String> find(Cluster known, String key) {
+  private Optional<String> find(String key) {
     String route = DATA + "/" + URLEncoder.encode(key, StandardCharsets.UTF_8);
     try {
-      return Optional.of(ask(known, "GET", route, Optional.empty()).path("value").asString(""));
+      return Optional.of(ask("GET", route, Optional.empty()).path("value").asString(""));
     } catch (CallException e) {
       if (e.status() != NOT_FOUND) {
         throw e;
@@ -139,23 +135,24 @@ final class CapsuleKms {
     }
   }
 
-  private Response put(Cluster known, JsonNode request) {
+  private Response put(JsonNode request) {
     ObjectNode body =
         object()
             .put("key", filled(request, "key"))
             .put("value", filled(request, "value"))
             .put("ttl_ms", number(request, "ttl_ms", 0));
-    ask(known, "PUT", DATA, Optional.of(body));
+    ask("PUT", DATA, Optional.of(body));
     return Response.json(OK, object().put("success", true));
   }
 
-  private Response delete(Cluster known, JsonNode request) {
-    ask(known, "DELETE", DATA, Optional.of(object().put("key", filled(request, "key"))));
+  private Response delete(JsonNode request) {
+    ask("DELETE", DATA, Optional.of(object().put("key", filled(request, "key"))));
     return Response.json(OK, object().put("success", true));
   }
 
   /** Returns the first success. Otherwise throws a 404 if there was one, else the last failure. */
-  private JsonNode ask(Cluster known, String method, String route, Optional<ObjectNode> body) {
+  private JsonNode ask(String method, String route, Optional<ObjectNode> body) {
+    Cluster known = connected();
     List<NodeAddress> nodes = known.nodes().get();
     CallException reported = null;
     for (int round = 0; round < ROUNDS; round++) {
