@@ -12,6 +12,7 @@ public enum ExitCode {
   UNAVAILABLE(3, "A node or provider did not answer. A change may or may not have taken effect."),
   NOT_FOUND(4, "The key, secret or policy does not exist."),
   INTERNAL(70, "An unexpected error occurred in nova-kms."),
+  /** {@code EX_IOERR} of sysexits.h. */
   OUTPUT_LOST(74, "The command ran, but its output could not be written.");
 
   private final int number;

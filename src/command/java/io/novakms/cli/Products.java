@@ -38,19 +38,19 @@ final class Products {
    */
   static int checked(int status, ParseResult parsed, Shell shell) {
     boolean isProduct = isPrintedBy(parsed);
-    int lost = ExitCode.OUTPUT_LOST.number();
     PrintStream out = shell.out();
-    if (status == lost || !(isProduct ? ProcessOutput.isCutOff(out) : out.checkError())) {
-      return isProduct ? JavaWarnings.checked(status, shell.err()) : status;
-    }
     PrintStream err = shell.err();
-    err.println(
-        "Standard output can't be written, so the result is missing or incomplete. "
-            + (ProcessOutput.hasLostReader(out)
-                ? "The pipe's reader left early"
-                : "Check that the disk has space")
-            + ". Any change that the command made has taken effect");
-    return status == ExitCode.OK.number() ? lost : status;
+    int lost = ExitCode.OUTPUT_LOST.number();
+    if (status != lost && (isProduct ? ProcessOutput.isCutOff(out) : out.checkError())) {
+      err.println(
+          "Standard output can't be written, so the result is missing or incomplete. "
+              + (ProcessOutput.hasLostReader(out)
+                  ? "The pipe's reader left early"
+                  : "Check that the disk has space")
+              + ". Any change that the command made has taken effect");
+      return status == ExitCode.OK.number() ? lost : status;
+    }
+    return isProduct ? JavaWarnings.checked(status, err) : status;
   }
 
   /** Returns whether the command line, which is null if it was malformed, prints a product. */

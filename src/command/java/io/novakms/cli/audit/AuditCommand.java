@@ -53,7 +53,7 @@ public final class AuditCommand extends Subcommand {
     }
     filter.advice().ifPresent(this::progress);
     members.readFormerMembers(cluster, coverage);
-    for (NodeReport report : coverage.reports(members.witnesses().with(noted))) {
+    for (NodeReport report : coverage.reports(members.witnesses(noted))) {
       progress(report.line());
       problems += report.gaps();
     }

@@ -74,10 +74,11 @@ final class MemberCheck extends CommandPart {
     }
   }
 
-  Witnesses witnesses() {
+  Witnesses witnesses(List<LatestEvent> noted) {
     List<LatestEvent> latest = new ArrayList<>();
     statuses.forEach(
         (member, status) -> LatestEvent.ofStatus(member, status).ifPresent(latest::add));
+    latest.addAll(noted);
     Set<String> wallets = urls.keySet().stream().map(Wallet::address).collect(Collectors.toSet());
     return new Witnesses(isRequired ? wallets : Set.of(), formerUrls.keySet(), latest);
   }

@@ -2,7 +2,6 @@ package io.novakms.cli.audit;
 
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * What is known about the nodes apart from their logs.
@@ -11,9 +10,6 @@ import java.util.stream.Stream;
  * @param former the other wallets that may have been members in the requested time
  */
 record Witnesses(Set<String> members, Set<String> former, List<LatestEvent> latest) {
-  Witnesses with(List<LatestEvent> more) {
-    return new Witnesses(members, former, Stream.concat(latest.stream(), more.stream()).toList());
-  }
 
   List<LatestEvent> about(String node) {
     return latest.stream().filter(event -> event.node().equals(node)).toList();
