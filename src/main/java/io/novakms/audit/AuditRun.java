@@ -25,7 +25,7 @@ public final class AuditRun {
   private final AtomicLong settled = new AtomicLong();
   private final Clock clock;
   private final String link;
-  private final Timestamps timestamps = Timestamps.utc();
+
   private volatile String identity;
   private long seq;
 
@@ -95,7 +95,7 @@ public final class AuditRun {
     String names = identity();
     List<String> lines = new ArrayList<>(events.size());
     synchronized (this) {
-      String start = AuditLog.EVENT_START + timestamps.format(clock.instant()) + "\",\"seq\":";
+      String start = AuditLog.EVENT_START + clock.instant() + "\",\"seq\":";
       for (String event : events) {
         seq++;
         lines.add(start + seq + names + (seq == 1 ? link : "") + "," + event.substring(1));
@@ -116,7 +116,7 @@ public final class AuditRun {
   }
 
   private static String fields(Predecessor previous) {
-    String end = field("previous_end", previous.end().code());
+    String end = field("previous_end", previous.end().word());
     return previous
             .last()
             .map(last -> field("previous_run", last.run()) + ",\"previous_seq\":" + last.seq())

@@ -1,9 +1,8 @@
 package io.novakms.audit;
 
 import io.novakms.audit.AuditOutput.Position;
-import java.util.Locale;
+import io.novakms.model.Word;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What a run knows about the run before it.
@@ -15,7 +14,7 @@ public record Predecessor(Optional<Position> last, End end) {
   public static final Predecessor NONE = new Predecessor(Optional.empty(), End.NONE);
 
   /** How the previous run ended, according to a {@link RunWitness}. */
-  public enum End {
+  public enum End implements Word {
     /** The wallet has never run before. */
     NONE,
     /** The run stopped in order, with that event. */
@@ -27,14 +26,9 @@ public record Predecessor(Optional<Position> last, End end) {
     /** There was no witness, as in every release before 1.9.0. */
     NOT_NOTED;
 
-    /** Returns the value of the field {@code previous_end}. */
-    public String code() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Returns the end with this {@link #code}. Any other text proves nothing. */
-    public static End parse(String code) {
-      return Stream.of(values()).filter(end -> end.code().equals(code)).findAny().orElse(NOT_NOTED);
+    /** Returns the end with this {@link #word}. Any other text proves nothing. */
+    public static End parse(String word) {
+      return Word.find(values(), word).orElse(NOT_NOTED);
     }
   }
 

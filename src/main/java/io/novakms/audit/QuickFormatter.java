@@ -1,6 +1,8 @@
 package io.novakms.audit;
 
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -13,7 +15,9 @@ import java.util.logging.SimpleFormatter;
  * request's time. It also translates the level, which this class writes in English. Thread-safe.
  */
 public final class QuickFormatter extends Formatter {
-  private final Timestamps time = Timestamps.inZone(ZoneId.systemDefault());
+  private final DateTimeFormatter time =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSZ", Locale.ROOT)
+          .withZone(ZoneId.systemDefault());
   private final Formatter usual;
 
   /** One that leaves all other lines to {@code usual}. */
