@@ -31,27 +31,15 @@ import java.util.function.Supplier;
 
 /** Writes the copies that an {@link AppRestore} asks for. */
 @Dependent
-final class AppCopier {
+record AppCopier(
+    Gate gate, DataStore store, StoredValues sealing, ConditionalWrites claims, Ticker ticker) {
   private static final Duration LIFETIME = Duration.ofDays(7);
   private static final Duration TIME_LIMIT = Duration.ofMinutes(4);
   private static final WriteIdentity IF_ABSENT =
       new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0);
 
-  private final Gate gate;
-  private final DataStore store;
-  private final StoredValues sealing;
-  private final ConditionalWrites claims;
-  private final Ticker ticker;
-
   @Inject
-  AppCopier(
-      Gate gate, DataStore store, StoredValues sealing, ConditionalWrites claims, Ticker ticker) {
-    this.gate = gate;
-    this.store = store;
-    this.sealing = sealing;
-    this.claims = claims;
-    this.ticker = ticker;
-  }
+  AppCopier {}
 
   /** Copies the {@code values} that {@code request} selected. Repeating it continues the work. */
   AppRestore.Result copy(AppRestore request, List<DataRecord> values) {

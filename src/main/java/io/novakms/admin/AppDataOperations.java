@@ -38,7 +38,15 @@ import java.util.stream.Gatherers;
  * The ledgers of budgets are not among an app's values, so they are never deleted.
  */
 @Dependent
-final class AppDataOperations {
+record AppDataOperations(
+    Gate gate,
+    DataStore store,
+    ReplicatedWrites writes,
+    Repair repair,
+    UsePoll poll,
+    AppStatuses registry,
+    NodeMetrics metrics,
+    LiveSettings settings) {
   static final Shown<Deletion> DELETION =
       new Fields<Deletion>()
           .with("appId", STRING.of(done -> done.left().app().toString()))
@@ -53,15 +61,6 @@ final class AppDataOperations {
 
   private static final int BATCH = 100;
 
-  private final Gate gate;
-  private final DataStore store;
-  private final ReplicatedWrites writes;
-  private final Repair repair;
-  private final UsePoll poll;
-  private final AppStatuses registry;
-  private final NodeMetrics metrics;
-  private final LiveSettings settings;
-
   /**
    * The result of a deletion or of its dry run.
    *
@@ -70,24 +69,7 @@ final class AppDataOperations {
   record Deletion(long deleted, AppStorage left, boolean isComplete) {}
 
   @Inject
-  AppDataOperations(
-      Gate gate,
-      DataStore store,
-      ReplicatedWrites writes,
-      Repair repair,
-      UsePoll poll,
-      AppStatuses registry,
-      NodeMetrics metrics,
-      LiveSettings settings) {
-    this.gate = gate;
-    this.store = store;
-    this.writes = writes;
-    this.repair = repair;
-    this.poll = poll;
-    this.registry = registry;
-    this.metrics = metrics;
-    this.settings = settings;
-  }
+  AppDataOperations {}
 
   UsageReport usage() {
     return UsageReport.of(

@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** Takes an operator's consent after a chain went back: to an id's new app, or to a readmission. */
 @Dependent
-final class AppIdOperations {
+record AppIdOperations(Gate gate, AppIds ids, AppOwners registry, Removals removals) {
   private static final Shown<Enrollment> ENROLLMENT =
       new Fields<Enrollment>()
           .with("name", STRING.of(app -> app.name().start()))
@@ -36,11 +36,6 @@ final class AppIdOperations {
           .with("former", ENROLLMENT.maybe(Comparison::former))
           .with("present", ENROLLMENT.of(Comparison::present))
           .as("AppIdData");
-
-  private final Gate gate;
-  private final AppIds ids;
-  private final AppOwners registry;
-  private final Removals removals;
 
   /** The app that the cluster has recorded for an id, and the one that the registry shows. */
   record Comparison(AppId app, Optional<Enrollment> former, Enrollment present) {
@@ -57,12 +52,7 @@ final class AppIdOperations {
   }
 
   @Inject
-  AppIdOperations(Gate gate, AppIds ids, AppOwners registry, Removals removals) {
-    this.gate = gate;
-    this.ids = ids;
-    this.registry = registry;
-    this.removals = removals;
-  }
+  AppIdOperations {}
 
   Comparison check(String id) {
     try (GatePermit permit = gate.enter()) {

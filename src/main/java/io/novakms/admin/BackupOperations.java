@@ -28,7 +28,13 @@ import java.util.function.Function;
 
 /** Writes, checks and restores the backups on a node's disk. */
 @Dependent
-final class BackupOperations {
+record BackupOperations(
+    Backups backups,
+    BackupPreparation preparation,
+    Gate gate,
+    ClusterRestore cluster,
+    AppCopier copier,
+    DataStore store) {
   static final Shown<Made> MADE =
       new Fields<Made>()
           .with("file", STRING.of(made -> made.written().file()))
@@ -58,13 +64,6 @@ final class BackupOperations {
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
 
-  private final Backups backups;
-  private final BackupPreparation preparation;
-  private final Gate gate;
-  private final ClusterRestore cluster;
-  private final AppCopier copier;
-  private final DataStore store;
-
   /**
    * A backup that was written.
    *
@@ -85,20 +84,7 @@ final class BackupOperations {
   }
 
   @Inject
-  BackupOperations(
-      Backups backups,
-      BackupPreparation preparation,
-      Gate gate,
-      ClusterRestore cluster,
-      AppCopier copier,
-      DataStore store) {
-    this.backups = backups;
-    this.preparation = preparation;
-    this.gate = gate;
-    this.cluster = cluster;
-    this.copier = copier;
-    this.store = store;
-  }
+  BackupOperations {}
 
   /** Writes a backup. If it is complete and {@code keep} is given, deletes the surplus ones. */
   Made backup(Optional<Integer> keep) throws InterruptedException {

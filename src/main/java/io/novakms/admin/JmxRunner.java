@@ -18,19 +18,13 @@ import java.util.function.Supplier;
  * the JDK, because a console has none of this application's classes.
  */
 @Dependent
-final class JmxRunner {
+record JmxRunner(Operations operations, AuditLog audit) {
   private static final System.Logger LOG = LogContext.logger("io.novakms.admin");
-
-  private final Operations operations;
-  private final AuditLog audit;
 
   private record Call(String action, Optional<Target> target, Supplier<Duration> elapsed) {}
 
   @Inject
-  JmxRunner(Operations operations, AuditLog audit) {
-    this.operations = operations;
-    this.audit = audit;
-  }
+  JmxRunner {}
 
   /** Adds every operation that JMX offers to {@code bean}. */
   void addTo(OpenBean<?> bean) {

@@ -26,7 +26,15 @@ import java.util.stream.Stream;
 
 /** Does the work of the operations on a node's tick, gate, members and choice of secret. */
 @Dependent
-final class NodeOperations {
+record NodeOperations(
+    Maintenance maintenance,
+    NodeObserver observer,
+    CatchUp catchUp,
+    Optional<NodeJournal> journal,
+    StoreTrust trust,
+    ClusterRestore restore,
+    LossConsent consent,
+    SecretChoice choice) {
   /** How long an operator may be kept waiting for a drain. */
   static final Duration LONGEST_DRAIN = Duration.ofMinutes(5);
 
@@ -39,34 +47,8 @@ final class NodeOperations {
   private static final Duration PUSH = Duration.ofSeconds(30);
   private static final Duration PULL = Duration.ofSeconds(60);
 
-  private final Maintenance maintenance;
-  private final NodeObserver observer;
-  private final CatchUp catchUp;
-  private final Optional<NodeJournal> journal;
-  private final StoreTrust trust;
-  private final ClusterRestore restore;
-  private final LossConsent consent;
-  private final SecretChoice choice;
-
   @Inject
-  NodeOperations(
-      Maintenance maintenance,
-      NodeObserver observer,
-      CatchUp catchUp,
-      Optional<NodeJournal> journal,
-      StoreTrust trust,
-      ClusterRestore restore,
-      LossConsent consent,
-      SecretChoice choice) {
-    this.maintenance = maintenance;
-    this.observer = observer;
-    this.catchUp = catchUp;
-    this.journal = journal;
-    this.trust = trust;
-    this.restore = restore;
-    this.consent = consent;
-    this.choice = choice;
-  }
+  NodeOperations {}
 
   boolean tickNow() {
     return maintenance.tickNow();

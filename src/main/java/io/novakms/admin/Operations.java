@@ -28,29 +28,16 @@ import java.util.Optional;
 
 /** Assigns the work of each {@link AdminOperation} to the class for its subject. */
 @Dependent
-final class Operations {
-  private final NodeOperations node;
-  final BackupOperations backups;
-  private final RotationOperations rotation;
-  private final AppDataOperations appData;
-  private final AppIdOperations appIds;
-  private final SafetyCheck safety;
+record Operations(
+    NodeOperations node,
+    BackupOperations backups,
+    RotationOperations rotation,
+    AppDataOperations appData,
+    AppIdOperations appIds,
+    SafetyCheck safety) {
 
   @Inject
-  Operations(
-      NodeOperations node,
-      BackupOperations backups,
-      RotationOperations rotation,
-      AppDataOperations appData,
-      AppIdOperations appIds,
-      SafetyCheck safety) {
-    this.node = node;
-    this.backups = backups;
-    this.rotation = rotation;
-    this.appData = appData;
-    this.appIds = appIds;
-    this.safety = safety;
-  }
+  Operations {}
 
   /** Returns the work and the result of an operation that JMX offers. */
   Action<?> actionOf(AdminOperation operation) {

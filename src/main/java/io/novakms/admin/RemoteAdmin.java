@@ -62,12 +62,12 @@ public class RemoteAdmin {
    * @param revivesDeleted whether the operator accepts that deleted values return
    */
   public void prepareRestore(Supplier<BackupReport> preview, boolean revivesDeleted) {
-    operations.backups.prepare(preview::get, revivesDeleted);
+    operations.backups().prepare(preview::get, revivesDeleted);
   }
 
   /** Pushes the records of an uploaded backup, and returns the same result as a restore. */
   public ObjectNode pushRestored(BackupReport report) {
-    return json(BackupOperations.RESTORATION, operations.backups.pushed(report));
+    return json(BackupOperations.RESTORATION, operations.backups().pushed(report));
   }
 
   /** Returns the same result for an uploaded backup as the check of one on the disk. */
@@ -81,7 +81,7 @@ public class RemoteAdmin {
    * @param done receives a summary of the result
    */
   public ObjectNode copy(AppRestore request, BackupReport report, Consumer<String> done) {
-    AppRestore.Result result = operations.backups.copy(request, report);
+    AppRestore.Result result = operations.backups().copy(request, report);
     done.accept(result.summary());
     return json(AppRestore.RESULT, result);
   }

@@ -25,6 +25,7 @@ import io.novakms.http.exchange.ExchangeFilter;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
+import io.novakms.http.guard.GuardParts;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.warmup.OwnRequests;
@@ -291,13 +292,14 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
             node.peers,
             node.limits,
             node.config),
-        node.authentication,
-        node.envelopes,
-        bindings(),
-        channels(),
-        node.signer,
-        node.nonces,
-        node.audit,
-        node.metrics);
+        new GuardParts(
+            node.authentication,
+            node.envelopes,
+            bindings(),
+            channels(),
+            node.signer,
+            node.nonces,
+            node.audit,
+            node.metrics));
   }
 }

@@ -16,6 +16,7 @@ import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
+import io.novakms.http.guard.GuardParts;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
@@ -125,14 +126,15 @@ public final class NodeEntry {
     return new RequestGuard(
         node.gate(),
         policies,
-        node.callers(),
-        node.envelopes(),
-        new Bindings(node.envelopes(), clock, node.config()),
-        node.bean(Channels.class),
-        node.signer(),
-        node.nonces(),
-        node.audit(),
-        node.metrics());
+        new GuardParts(
+            node.callers(),
+            node.envelopes(),
+            new Bindings(node.envelopes(), clock, node.config()),
+            node.bean(Channels.class),
+            node.signer(),
+            node.nonces(),
+            node.audit(),
+            node.metrics()));
   }
 
   /** Answers a request from the address {@code client}. */

@@ -11,6 +11,7 @@ import io.novakms.http.api.GrantRequests;
 import io.novakms.http.api.KeyListing;
 import io.novakms.http.api.LockRequests;
 import io.novakms.http.guard.Bindings;
+import io.novakms.http.guard.GuardParts;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.keys.Grants;
 import io.novakms.keys.KeyLocks;
@@ -25,15 +26,16 @@ public record PersonBeans(NodeGraph node) {
   public PersonGuard guard() {
     return new PersonGuard(
         node.gate(),
-        node.callers(),
         node.limits(),
-        node.envelopes(),
-        new Bindings(node.envelopes(), node.clock(), node.config()),
-        node.bean(Channels.class),
-        node.signer(),
-        node.nonces(),
-        node.audit(),
-        node.metrics(),
+        new GuardParts(
+            node.callers(),
+            node.envelopes(),
+            new Bindings(node.envelopes(), node.clock(), node.config()),
+            node.bean(Channels.class),
+            node.signer(),
+            node.nonces(),
+            node.audit(),
+            node.metrics()),
         node.bean(LiveSettings.class),
         node.bean(World.class));
   }

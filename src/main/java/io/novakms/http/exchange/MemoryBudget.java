@@ -8,7 +8,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
-import jakarta.enterprise.context.ApplicationScoped;
+import io.novakms.wiring.NodeScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.ServletRequest;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import java.util.Set;
  * whose clients are waited for since longest are ended. A short request from a prompt client is
  * neither ended nor refused for the address's share. Safe for use by many threads.
  */
-@ApplicationScoped
+@NodeScoped
 public class MemoryBudget {
   static final String ATTRIBUTE = "io.novakms.http.memory";
 
@@ -54,11 +54,6 @@ public class MemoryBudget {
   private final Map<Object, Owner> owners = new HashMap<>();
   private long taken;
   private long takenByOthers;
-
-  /** For the container's proxy, which calls no method of it. */
-  public MemoryBudget() {
-    this(0);
-  }
 
   /** What {@code config} allows. */
   @Inject

@@ -7,9 +7,12 @@ import io.novakms.auth.NonceStore;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.tee.Envelopes;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 
 /** The parts of a node that the shared steps of both guards use. */
-record GuardParts(
+@Dependent
+public record GuardParts(
     CallerAuthentication authentication,
     Envelopes envelopes,
     Bindings bindings,
@@ -17,4 +20,8 @@ record GuardParts(
     ResponseSigner signer,
     NonceStore nonces,
     AuditLog log,
-    NodeMetrics metrics) {}
+    NodeMetrics metrics) {
+  /** Creates the parts of this node. */
+  @Inject
+  public GuardParts {}
+}

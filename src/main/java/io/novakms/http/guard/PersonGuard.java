@@ -8,21 +8,15 @@ import static io.novakms.http.guard.GuardStep.RATE_LIMIT;
 import static io.novakms.http.guard.GuardStep.REGISTRY;
 
 import io.novakms.audit.Actor;
-import io.novakms.audit.AuditLog;
 import io.novakms.auth.BusyException;
-import io.novakms.auth.CallerAuthentication;
-import io.novakms.auth.Channels;
-import io.novakms.auth.NonceStore;
 import io.novakms.auth.NotAdminException;
 import io.novakms.auth.Proof;
 import io.novakms.auth.RateLimits;
-import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.http.message.Errors;
-import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -32,7 +26,6 @@ import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.tee.Envelopes;
 import io.novakms.tee.TeeCaller;
 import io.novakms.wiring.World;
 import jakarta.enterprise.context.Dependent;
@@ -115,23 +108,11 @@ public class PersonGuard {
   /** Creates the guard of this node. */
   @Inject
   public PersonGuard(
-      Gate gate,
-      CallerAuthentication authentication,
-      RateLimits limits,
-      Envelopes envelopes,
-      Bindings bindings,
-      Channels channels,
-      ResponseSigner signer,
-      NonceStore nonces,
-      AuditLog log,
-      NodeMetrics metrics,
-      LiveSettings settings,
-      World world) {
+      Gate gate, RateLimits limits, GuardParts parts, LiveSettings settings, World world) {
     this.adminChecks = new Permits(MAX_ADMIN_CHECKS, MAX_QUEUED_CHECKS, world.scheduler());
     this.gate = gate;
     this.limits = limits;
-    this.parts =
-        new GuardParts(authentication, envelopes, bindings, channels, signer, nonces, log, metrics);
+    this.parts = parts;
     this.bodyLimit = BodyLimit.ofApps(settings.current());
     this.settings = settings;
   }

@@ -8,22 +8,15 @@ import static io.novakms.http.guard.GuardStep.RATE_LIMIT;
 import static io.novakms.http.guard.GuardStep.REGISTRY;
 
 import io.novakms.audit.Actor;
-import io.novakms.audit.AuditLog;
-import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
-import io.novakms.auth.Channels;
-import io.novakms.auth.NonceStore;
 import io.novakms.auth.Proof;
 import io.novakms.auth.RateLimits;
-import io.novakms.auth.ResponseSigner;
 import io.novakms.http.guard.CallerPolicies.Known;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.AppLoads;
-import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.KmsException;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
-import io.novakms.tee.Envelopes;
 import io.novakms.tee.TeeCaller;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -57,21 +50,10 @@ public class RequestGuard {
 
   /** The guard of this node. */
   @Inject
-  public RequestGuard(
-      Gate gate,
-      CallerPolicies callers,
-      CallerAuthentication authentication,
-      Envelopes envelopes,
-      Bindings bindings,
-      Channels channels,
-      ResponseSigner signer,
-      NonceStore nonces,
-      AuditLog log,
-      NodeMetrics metrics) {
+  public RequestGuard(Gate gate, CallerPolicies callers, GuardParts parts) {
     this.gate = gate;
     this.callers = callers;
-    this.parts =
-        new GuardParts(authentication, envelopes, bindings, channels, signer, nonces, log, metrics);
+    this.parts = parts;
   }
 
   /** What a route does for a caller that acts for an app. */

@@ -11,6 +11,7 @@ import io.novakms.http.api.KeyGuard;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
+import io.novakms.http.guard.GuardParts;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.node.Gate;
 import io.novakms.peer.PeerCache;
@@ -29,62 +30,32 @@ import jakarta.inject.Inject;
 
 /** Builds the {@link ScratchEntry} of a warm-up beside the entry of the real node. */
 @Dependent
-public class ScratchEntries {
-  private final KmsConfig config;
-  private final World world;
-  private final WarmUpGraph scratch;
-  private final Gate gate;
-  private final PeerCache peers;
-  private final StoredValues values;
-  private final AbsentReads absent;
-  private final FreshReads fresh;
-  private final Repair repair;
-  private final ConditionalWrites claims;
-  private final CatchUp catchUp;
-  private final ChainFacts chainFacts;
-  private final AttestedCallers attested;
-  private final Ledgers ledgers;
+public record ScratchEntries(
+    KmsConfig config,
+    World world,
+    WarmUpGraph scratch,
+    Gate gate,
+    PeerCache peers,
+    StoredValues values,
+    AbsentReads absent,
+    FreshReads fresh,
+    Repair repair,
+    ConditionalWrites claims,
+    CatchUp catchUp,
+    ChainFacts chainFacts,
+    AttestedCallers attested,
+    Ledgers ledgers) {
 
+  /** Takes the parts of the real node. */
   @Inject
-  ScratchEntries(
-      KmsConfig config,
-      World world,
-      WarmUpGraph scratch,
-      Gate gate,
-      PeerCache peers,
-      StoredValues values,
-      AbsentReads absent,
-      FreshReads fresh,
-      Repair repair,
-      ConditionalWrites claims,
-      CatchUp catchUp,
-      ChainFacts chainFacts,
-      AttestedCallers attested,
-      Ledgers ledgers) {
-    this.config = config;
-    this.world = world;
-    this.scratch = scratch;
-    this.gate = gate;
-    this.peers = peers;
-    this.values = values;
-    this.absent = absent;
-    this.fresh = fresh;
-    this.repair = repair;
-    this.claims = claims;
-    this.catchUp = catchUp;
-    this.chainFacts = chainFacts;
-    this.attested = attested;
-    this.ledgers = ledgers;
-  }
+  public ScratchEntries {}
 
   ScratchEntry create() {
     VerifiedSecret secret = VerifiedSecret.throwawayForWarmUp(world.crypto());
     OwnCaller caller = new OwnCaller(world.crypto());
     ScratchParts parts = scratch.newParts(secret, caller::find);
-    RequestGuard guard =
-        new RequestGuard(
-            gate,
-            CallerPolicies.forWarmUp(secret, parts.apps(), peers, parts.limits(), config),
+    GuardParts guardParts =
+        new GuardParts(
             parts.callers(),
             parts.envelopes(),
             new Bindings(parts.envelopes(), world.clock(), config),
@@ -93,6 +64,9 @@ public class ScratchEntries {
             parts.nonces(),
             parts.audit(),
             parts.metrics());
+    CallerPolicies callers =
+        CallerPolicies.forWarmUp(secret, parts.apps(), peers, parts.limits(), config);
+    RequestGuard guard = new RequestGuard(gate, callers, guardParts);
     // Only misses, conditions and fresh reads reach the node's own parts. The caller causes none.
     AppData data =
         new AppData(
