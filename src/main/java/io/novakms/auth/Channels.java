@@ -1,6 +1,5 @@
 package io.novakms.auth;
 
-import io.novakms.auth.UnprovenException.Flaw;
 import io.novakms.crypto.ChannelCipher;
 import io.novakms.crypto.ChannelExchange;
 import io.novakms.crypto.ChannelKey;
@@ -107,7 +106,7 @@ public final class Channels {
               ticketKey, context(proof, registered), Base64.getUrlDecoder().decode(ticket));
     } catch (DecryptionException | IllegalArgumentException e) {
       throw new UnprovenException(
-          Flaw.NOT_PROVEN,
+          Refusal.PROOF_INVALID,
           "this node did not open the channel for this caller, or has restarted: open a new one",
           e);
     }

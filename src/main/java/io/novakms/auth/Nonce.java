@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /**
  * 16 random bytes that make one request unlike any other (protocol, section 5). A text stands for a
@@ -14,7 +15,9 @@ import java.util.random.RandomGenerator;
  */
 record Nonce(long high, long low) {
   private static final int BYTES = 16;
-  private static final int CHARACTERS = 24;
+
+  /** The decoder would ignore the last digit's four spare bits, so they must be zero. */
+  private static final Pattern FORM = Pattern.compile("[A-Za-z0-9+/]{21}[AQgw]==");
 
   static Nonce random(RandomGenerator random) {
     return new Nonce(random.nextLong(), random.nextLong());
@@ -22,21 +25,11 @@ record Nonce(long high, long low) {
 
   /** The nonce that {@code text} stands for; empty where it is none. */
   static Optional<Nonce> parse(String text) {
-    if (text.length() != CHARACTERS) {
+    if (!FORM.matcher(text).matches()) {
       return Optional.empty();
     }
-    try {
-      byte[] bytes = Base64.getDecoder().decode(text);
-      if (bytes.length != BYTES) {
-        return Optional.empty();
-      }
-      ByteBuffer buffer = ByteBuffer.wrap(bytes);
-      Nonce nonce = new Nonce(buffer.getLong(), buffer.getLong());
-      // The decoder ignores the four bits that the last digit has too many.
-      return Optional.of(nonce).filter(n -> n.toString().equals(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(text));
+    return Optional.of(new Nonce(bytes.getLong(), bytes.getLong()));
   }
 
   /** Base64, as it is sent. */

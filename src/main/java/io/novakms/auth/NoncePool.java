@@ -6,8 +6,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -15,8 +18,8 @@ import java.util.function.Predicate;
  * own; where all together have too many, the owner with the most loses its oldest. So an owner that
  * floods the pool pushes out its own nonces, and an owner with few keeps them.
  *
- * <p>Every operation takes constant time (amortized over the nonces that expire). Safe for use by
- * many threads.
+ * <p>Every operation takes at most logarithmic time (amortized over the nonces that expire). Safe
+ * for use by many threads.
  */
 final class NoncePool<K> {
   private record Entry<K>(K owner, long issuedNanos) {}
@@ -29,7 +32,9 @@ final class NoncePool<K> {
   // In the order of issue, which is the order of expiry, since all are valid equally long.
   private final SequencedMap<Nonce, Entry<K>> unused = new LinkedHashMap<>();
   private final Map<K, Set<Nonce>> unusedByOwner = new HashMap<>();
-  private final OwnerCounter<K> counts = new OwnerCounter<>();
+
+  /** The owners by how many nonces they have, in the order in which they reached that count. */
+  private final NavigableMap<Integer, SequencedSet<K>> ownersByCount = new TreeMap<>();
 
   NoncePool(int capacity, int capacityPerOwner, Duration valid, Ticker ticker) {
     this.capacity = capacity;
@@ -43,12 +48,13 @@ final class NoncePool<K> {
     long now = ticker.nanos();
     removeExpired(now);
     unused.put(nonce, new Entry<>(owner, now));
-    unusedByOwner.computeIfAbsent(owner, o -> new LinkedHashSet<>()).add(nonce);
-    counts.increment(owner);
-    if (counts.count(owner) > capacityPerOwner) {
+    Set<Nonce> own = unusedByOwner.computeIfAbsent(owner, _ -> new LinkedHashSet<>());
+    own.add(nonce);
+    recount(owner, own.size() - 1, own.size());
+    if (own.size() > capacityPerOwner) {
       remove(oldestOf(owner));
     } else if (unused.size() > capacity) {
-      remove(oldestOf(counts.leader()));
+      remove(oldestOf(ownersByCount.lastEntry().getValue().getFirst()));
     }
   }
 
@@ -97,6 +103,14 @@ final class NoncePool<K> {
     if (others.isEmpty()) {
       unusedByOwner.remove(owner);
     }
-    counts.decrement(owner);
+    recount(owner, others.size() + 1, others.size());
+  }
+
+  private void recount(K owner, int from, int to) {
+    ownersByCount.computeIfPresent(
+        from, (_, owners) -> owners.remove(owner) && owners.isEmpty() ? null : owners);
+    if (to > 0) {
+      ownersByCount.computeIfAbsent(to, _ -> new LinkedHashSet<>()).add(owner);
+    }
   }
 }

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * </ul>
  *
  * <p>Nonces live in this process only: after a restart no old request can be played again. Every
- * operation takes constant time. Safe for use by many threads.
+ * operation takes at most logarithmic time. Safe for use by many threads.
  */
 public final class NonceStore {
   /** Unused next nonces of one wallet and kind: as many requests as it may have under way. */

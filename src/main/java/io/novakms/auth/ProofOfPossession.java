@@ -1,6 +1,5 @@
 package io.novakms.auth;
 
-import io.novakms.auth.UnprovenException.Flaw;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.WalletSignature;
@@ -171,7 +170,9 @@ public final class ProofOfPossession {
     Optional<Nonce> nonce = Nonce.parse(credentials.nonce());
     if (nonce.isEmpty()) {
       throw new UnprovenException(
-          Flaw.MALFORMED, kind.nonceHeader() + " must be a nonce from GET /nonce, unchanged", null);
+          Refusal.PROOF_MALFORMED,
+          kind.nonceHeader() + " must be a nonce from GET /nonce, unchanged",
+          null);
     }
     return nonce.get();
   }
@@ -179,14 +180,16 @@ public final class ProofOfPossession {
   private void checkTimestamp(CallerKind kind, Credentials credentials) {
     if (!UNIX_SECONDS.matcher(credentials.timestamp()).matches()) {
       throw new UnprovenException(
-          Flaw.MALFORMED, kind.timestampHeader() + " must be Unix seconds, a decimal number", null);
+          Refusal.PROOF_MALFORMED,
+          kind.timestampHeader() + " must be Unix seconds, a decimal number",
+          null);
     }
     Instant signed = Instant.ofEpochSecond(Long.parseLong(credentials.timestamp()));
     Instant now = clock.instant();
     Duration behind = Duration.between(signed, now);
     if (behind.abs().compareTo(timeout) > 0) {
       throw new UnprovenException(
-          Flaw.WRONG_TIME,
+          Refusal.PROOF_WRONG_TIME,
           kind.timestampHeader()
               + (" is " + behind.abs().toSeconds() + " seconds ")
               + (behind.isNegative() ? "ahead of" : "behind")
@@ -203,7 +206,7 @@ public final class ProofOfPossession {
       return WalletSignature.parse(credentials.signature());
     } catch (IllegalArgumentException e) {
       throw new UnprovenException(
-          Flaw.MALFORMED,
+          Refusal.PROOF_MALFORMED,
           kind.signatureHeader() + " must be 65 bytes r, s and v in hex, with v 0, 1, 27 or 28",
           e);
     }
@@ -227,7 +230,7 @@ public final class ProofOfPossession {
 
   private KmsException notProven(Throwable cause) {
     return new UnprovenException(
-        Flaw.NOT_PROVEN,
+        Refusal.PROOF_INVALID,
         "the signature or its nonce is not valid: sign a fresh nonce with your wallet's"
             + " key, for the recipient "
             + self.get(),

@@ -5,7 +5,6 @@ import io.novakms.model.Wallet;
 import io.novakms.proof.ClusterKeyStatement;
 import io.novakms.proof.NodeKeyStatement;
 import io.novakms.tee.Tee;
-import io.novakms.tee.TeeIdentity;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -50,29 +49,18 @@ public final class ResponseSigner {
   }
 
   /**
-   * This node's two public keys, and what proves that they belong together and are its own.
-   *
-   * @param signature the wallet's, of {@code NovaKMS:Identity:<nonce>:<teePubkey in hex>} (EIP-191)
-   */
-  public record ProvenIdentity(TeeIdentity identity, String signature) {}
-
-  /**
-   * Proves who this node is.
+   * Signs that the wallet and the teePubkey belong together, and are this node's own.
    *
    * @param nonce from whoever asks: hex digits, so that nothing else can be had signed by it
    * @throws io.novakms.tee.TeeException where the TEE does not sign
    */
-  public ProvenIdentity identity(String nonce) {
-    TeeIdentity identity = new TeeIdentity(tee.wallet(), tee.publicKey());
-    return new ProvenIdentity(
-        identity, tee.sign(ProofOfPossession.identityMessage(nonce, identity.publicKey())));
+  public String identity(String nonce) {
+    return tee.sign(ProofOfPossession.identityMessage(nonce, tee.publicKey()));
   }
 
   /** As {@link #identity}, but signs that this node has read its removal after {@code block}. */
-  public ProvenIdentity removal(String nonce, long block) {
-    return new ProvenIdentity(
-        new TeeIdentity(tee.wallet(), tee.publicKey()),
-        tee.sign(ProofOfPossession.removalMessage(nonce, block)));
+  public String removal(String nonce, long block) {
+    return tee.sign(ProofOfPossession.removalMessage(nonce, block));
   }
 
   /** Returns the statement by which a cluster key certifies this node's two keys. */

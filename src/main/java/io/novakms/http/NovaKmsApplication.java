@@ -23,7 +23,6 @@ import io.novakms.http.guard.PublicLimitFilter;
 import io.novakms.http.guard.RouteTemplate;
 import io.novakms.http.message.FaultMapper;
 import io.novakms.http.message.JsonResponseFilter;
-import io.novakms.http.message.KmsExceptionMapper;
 import io.novakms.http.message.WebExceptionMapper;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;
@@ -59,7 +58,6 @@ public class NovaKmsApplication extends Application {
         PublicLimitFilter.class,
         TrailingSlashFilter.class,
         JsonResponseFilter.class,
-        KmsExceptionMapper.class,
         WebExceptionMapper.class,
         FaultMapper.class);
   }

@@ -41,9 +41,7 @@ import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
 import io.novakms.tee.Tee;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -382,13 +380,7 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** All of it, as {@code format} has it, in UTF-8. */
   public byte[] scrape(ScrapeFormat format) {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    try {
-      registry.scrape(text, format.contentType());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return text.toByteArray();
+    return registry.scrape(format.contentType()).getBytes(StandardCharsets.UTF_8);
   }
 
   /** Measures nothing any more, and lets go of the JVM. */

@@ -1,6 +1,7 @@
 package io.novakms.metrics;
 
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.Refusal;
 import io.novakms.diagnostics.Counts;
 import java.util.EnumMap;
 import java.util.Map;

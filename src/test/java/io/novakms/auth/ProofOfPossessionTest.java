@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.novakms.auth.UnprovenException.Flaw;
 import io.novakms.crypto.Parallel;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.KmsException;
@@ -261,10 +260,10 @@ class ProofOfPossessionTest {
   void refusalTellsApartForWhatItWas() {
     Credentials good = ofAlice(node.nonce());
 
-    assertThat(refusal(ofAlice("no nonce")).flaw()).isEqualTo(Flaw.MALFORMED);
+    assertThat(refusal(ofAlice("no nonce")).flaw()).isEqualTo(Refusal.PROOF_MALFORMED);
     assertThat(refusal(node.sign(CallerKind.APP, ALICE, node.nonce(), "1000000000")).flaw())
-        .isEqualTo(Flaw.WRONG_TIME);
-    assertThat(refusal(withWallet(good, "no wallet")).flaw()).isEqualTo(Flaw.NOT_PROVEN);
+        .isEqualTo(Refusal.PROOF_WRONG_TIME);
+    assertThat(refusal(withWallet(good, "no wallet")).flaw()).isEqualTo(Refusal.PROOF_INVALID);
   }
 
   private Credentials ofAlice(String nonce) {

@@ -14,7 +14,6 @@ import io.novakms.http.console.ConsoleEnabledFilter;
 import io.novakms.http.guard.RouteTemplate;
 import io.novakms.http.message.FaultMapper;
 import io.novakms.http.message.JsonResponseFilter;
-import io.novakms.http.message.KmsExceptionMapper;
 import io.novakms.http.message.WebExceptionMapper;
 import jakarta.interceptor.InterceptorBinding;
 import jakarta.ws.rs.NameBinding;
@@ -42,7 +41,6 @@ class DirectRoutesProvidersTest {
       Set.of(
           // ResponseWriter does the same as these.
           JsonResponseFilter.class,
-          KmsExceptionMapper.class,
           FaultMapper.class,
           // A direct route carries its own template.
           RouteTemplate.class,

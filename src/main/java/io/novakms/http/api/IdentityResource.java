@@ -1,12 +1,12 @@
 package io.novakms.http.api;
 
 import io.novakms.auth.ResponseSigner;
-import io.novakms.auth.ResponseSigner.ProvenIdentity;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
+import io.novakms.proof.NodeKeyStatement;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -60,14 +60,12 @@ public class IdentityResource {
       throw new KmsException(
           Kind.FORBIDDEN, "this node is registered: the registry has its wallet and teePubkey");
     }
-    ProvenIdentity proven =
+    String signature =
         afterBlock == null
             ? signer.identity(nonce)
             : signer.removal(nonce, passed(afterBlock, now));
-    return new IdentityResponse(
-        proven.identity().wallet().address(),
-        proven.identity().publicKey().hex(),
-        proven.signature());
+    NodeKeyStatement keys = signer.nodeKeys();
+    return new IdentityResponse(keys.wallet().address(), keys.publicKey().hex(), signature);
   }
 
   /** Returns the number {@code block}, if this node has read the registry at a later block. */

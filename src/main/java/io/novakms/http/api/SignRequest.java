@@ -9,13 +9,13 @@ import io.novakms.http.guard.Work;
 import io.novakms.http.message.Fields;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
+import io.novakms.model.Word;
 import io.novakms.signing.Authorization;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
 import io.novakms.signing.TypedData;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -54,11 +54,7 @@ record SignRequest(
           case MESSAGE_BASE64 -> fields.bytes(MESSAGE_BASE64, Integer.MAX_VALUE, "the size limit");
           default -> null;
         };
-    Signable.Kind kind =
-        Stream.of(Signable.Kind.values())
-            .filter(known -> known.word().equals(content))
-            .findFirst()
-            .orElse(Signable.Kind.MESSAGE);
+    Signable.Kind kind = Word.find(Signable.Kind.values(), content).orElse(Signable.Kind.MESSAGE);
     if (!kind.isFor(key.algorithm())) {
       throw badRequest(
           "'" + content + "' is not a kind of input that " + key.algorithm().word() + " signs");

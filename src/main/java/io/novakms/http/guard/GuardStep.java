@@ -1,8 +1,8 @@
 package io.novakms.http.guard;
 
 import io.novakms.auth.ChannelRoute;
+import io.novakms.auth.Refusal;
 import io.novakms.auth.UnprovenException;
-import io.novakms.metrics.Refusal;
 import io.novakms.model.KmsException;
 import io.novakms.tee.TeeException;
 import java.util.Optional;
@@ -54,11 +54,7 @@ enum GuardStep {
 
   private static Refusal ofProof(KmsException error) {
     if (error instanceof UnprovenException unproven) {
-      return switch (unproven.flaw()) {
-        case MALFORMED -> Refusal.PROOF_MALFORMED;
-        case WRONG_TIME -> Refusal.PROOF_WRONG_TIME;
-        case NOT_PROVEN -> Refusal.PROOF_INVALID;
-      };
+      return unproven.flaw();
     }
     // The TEE could not name this node's wallet; or a header is missing or repeated.
     return error instanceof TeeException ? Refusal.TEE_UNAVAILABLE : Refusal.PROOF_MALFORMED;

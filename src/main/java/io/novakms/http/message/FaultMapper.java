@@ -1,5 +1,6 @@
 package io.novakms.http.message;
 
+import io.novakms.model.KmsException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
@@ -7,8 +8,8 @@ import jakarta.ws.rs.ext.ExceptionMapper;
 import jakarta.ws.rs.ext.Provider;
 
 /**
- * Answers an unexpected failure: 500 without any detail. The log has it, under the id that the
- * caller gets.
+ * Answers a refusal with its status, and any other failure with a 500 that has no detail. The log
+ * has the failure, under the id that the caller gets.
  */
 @Provider
 public class FaultMapper implements ExceptionMapper<Throwable> {
@@ -23,7 +24,9 @@ public class FaultMapper implements ExceptionMapper<Throwable> {
   }
 
   static Response answer(HttpServletRequest request, Throwable fault) {
-    request.setAttribute(FAULT, fault);
+    if (!(fault instanceof KmsException)) {
+      request.setAttribute(FAULT, fault);
+    }
     return Errors.answer(fault);
   }
 }

@@ -1,6 +1,5 @@
 package io.novakms.http.message;
 
-import io.novakms.model.KmsException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.WebApplicationException;
@@ -41,8 +40,6 @@ public final class ResponseWriter {
       Function<HttpServletRequest, Response> resource, HttpServletRequest request) {
     try {
       return resource.apply(request);
-    } catch (KmsException e) {
-      return Errors.answer(e);
     } catch (WebApplicationException e) {
       return WebExceptionMapper.described(e.getResponse());
     } catch (RuntimeException | Error e) {

@@ -1,4 +1,4 @@
-package io.novakms.metrics;
+package io.novakms.auth;
 
 /** Why a request was rejected: each constant names the check that failed. */
 public enum Refusal {
