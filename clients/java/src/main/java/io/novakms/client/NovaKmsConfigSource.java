@@ -8,6 +8,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -19,8 +21,9 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * {@code $}.
  *
  * <p>Only names with one of these prefixes ever reach the cluster, and only when they are asked
- * for, so a server starts without it. They need {@code nova-kms.client.via}. Each request reads the
- * cluster again. The last result is used only while the cluster can't answer.
+ * for, so a server starts without it. They need {@code nova-kms.client.via}. Each request gets the
+ * result of a read that began after it, which concurrent requests share. The last result is used
+ * only while the cluster can't answer.
  */
 public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
   /** What the names of values begin with. */
@@ -46,7 +49,19 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
    */
   private record Away(NovaKmsException why, Deadline until) {}
 
+  /** The reads of one name, which run one at a time. */
+  private static final class Reads {
+    /** Fair, so that a caller waits for at most two reads. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    private final AtomicLong started = new AtomicLong();
+
+    /** The result of the latest read, or null if it has none to share. Guarded by the lock. */
+    private Optional<Value> result;
+  }
+
   private final Supplier<NovaKms> cluster;
+  private final Map<String, Reads> readsByName = new ConcurrentHashMap<>();
   private final Map<String, Optional<Value>> known = new ConcurrentHashMap<>();
   private final Map<String, Away> failedNames = new ConcurrentHashMap<>();
   private volatile Away away;
@@ -104,7 +119,7 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     if (key.isEmpty()) {
       return ConfigExpressions.LITERALS.get(name);
     }
-    return read(name, key.get())
+    return sharedRead(name, key.get())
         .map(stored -> protect(Secrets.plain(key.get(), stored).text()))
         .orElse(null);
   }
@@ -142,6 +157,32 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
       isExpanded = setting == null || setting.strip().matches("(?i)true|1|yes|y|on");
     }
     return isExpanded;
+  }
+
+  /** A read for each caller of a burst would fill the client's queue, and look like an outage. */
+  private Optional<Value> sharedRead(String name, String key) {
+    Reads reads = readsByName.computeIfAbsent(name, _ -> new Reads());
+    long earlier = reads.started.get();
+    try {
+      reads.lock.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return lastValue(name, new Unavailable("the wait for " + name + " was interrupted", e));
+    }
+    try {
+      if (reads.started.get() > earlier && reads.result != null) {
+        return reads.result;
+      }
+      reads.started.incrementAndGet();
+      reads.result = null;
+      Optional<Value> value = read(name, key);
+      if (!Thread.currentThread().isInterrupted()) {
+        reads.result = value;
+      }
+      return value;
+    } finally {
+      reads.lock.unlock();
+    }
   }
 
   private Optional<Value> read(String name, String key) {

@@ -19,6 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,14 +39,31 @@ import tools.jackson.databind.JsonNode;
 /** Values of a cluster as configuration, and what becomes of it where there is no cluster. */
 class NovaKmsConfigSourceTest {
   private static final String NAME = "nova-kms/db.password";
+  private static final String SECRET = "nova-kms-secret/db";
 
   private final InstanceKeys keys = TestKeys.random();
   private final FakeNode node = new FakeNode(keys.teePubkey());
   private final NovaKmsConfigSource source =
       new NovaKmsConfigSource(() -> NovaKms.nodes(Nodes.listed(node.node()), keys));
 
+  private final AtomicInteger reads = new AtomicInteger();
+  private final CompletableFuture<Void> isReading = new CompletableFuture<>();
+  private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+
+  /** Its secret has the number of the read, and its first read waits for {@link #mayEnd}. */
+  private final NovaKmsConfigSource slow =
+      new NovaKmsConfigSource(
+          () -> {
+            String secret = "read " + reads.incrementAndGet();
+            if (isReading.complete(null)) {
+              mayEnd.join();
+            }
+            return new FakeKms("seed").setSecret("db", secret);
+          });
+
   @AfterEach
   void close() {
+    mayEnd.complete(null);
     node.close();
   }
 
@@ -78,6 +99,45 @@ class NovaKmsConfigSourceTest {
 
       assertThat(source.getValue(NAME)).isEqualTo(secret);
     }
+  }
+
+  @Test
+  void burstSharesOneReadThatBeginsAfterItsCalls() throws Exception {
+    List<FutureTask<String>> burst =
+        Stream.generate(() -> new FutureTask<>(() -> slow.getValue(SECRET))).limit(20).toList();
+
+    var first = duringTheFirstRead();
+    for (FutureTask<String> call : burst) {
+      Background.untilItWaitsForALock(call);
+    }
+    mayEnd.complete(null);
+
+    assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo("read 1");
+    for (FutureTask<String> call : burst) {
+      assertThat(call.get(1, TimeUnit.MINUTES)).isEqualTo("read 2");
+    }
+  }
+
+  @Test
+  void interruptEndsTheWaitForAnotherCallersRead() throws Exception {
+    FutureTask<Boolean> keepsItsFlag =
+        new FutureTask<>(
+            () -> {
+              assertThatThrownBy(() -> slow.getValue(SECRET)).isInstanceOf(Unavailable.class);
+              return Thread.interrupted();
+            });
+
+    duringTheFirstRead();
+    Background.untilItWaitsForALock(keepsItsFlag).interrupt();
+
+    assertThat(keepsItsFlag.get(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  @Test
+  void slowReadDelaysNoOtherName() throws Exception {
+    duringTheFirstRead();
+
+    assertThat(Background.call(() -> slow.getValue(NAME)).get(1, TimeUnit.MINUTES)).isNull();
   }
 
   @Test
@@ -306,6 +366,13 @@ class NovaKmsConfigSourceTest {
     } finally {
       Thread.currentThread().setContextClassLoader(before);
     }
+  }
+
+  /** Starts the first read of {@link #slow}, and returns once it waits. */
+  private CompletableFuture<String> duringTheFirstRead() throws Exception {
+    CompletableFuture<String> first = Background.call(() -> slow.getValue(SECRET));
+    isReading.get(1, TimeUnit.MINUTES);
+    return first;
   }
 
   private void value(String text) {
