@@ -26,12 +26,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
@@ -281,8 +283,27 @@ class NovaKmsConfigSourceTest {
     Path resources = Path.of("src/main/resources/META-INF");
     assertThat(Files.readString(resources.resolve("services/" + ConfigSource.class.getName())))
         .isEqualToIgnoringNewLines(
-            NovaKmsConfigSource.class.getName() + OwnVariablesConfigSource.class.getName());
+            NovaKmsConfigSource.class.getName()
+                + OwnVariablesConfigSource.class.getName()
+                + NoCacheConfigSource.class.getName());
     assertThat(resources.resolve("beans.xml")).exists();
+  }
+
+  /** Maven's {@code jar-with-dependencies} would keep it instead of the app's own file. */
+  @Test
+  void libraryHasNoPropertiesFile() {
+    assertThat(Path.of("src/main/resources/META-INF/microprofile-config.properties"))
+        .doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"other=1, 0", "mp.config.cache.duration=7, 7"})
+  void payarasCacheIsOffUnlessTheAppSetsIt(String properties, String duration, @TempDir Path app)
+      throws IOException {
+    Supplier<String> setting =
+        () -> ConfigProvider.getConfig().getValue("mp.config.cache.duration", String.class);
+
+    assertThat(inApp(app, properties, setting)).isEqualTo(duration);
   }
 
   static Stream<String> awkwardValues() {
