@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 final class ConfiguredCluster implements Supplier<NovaKms> {
   private final ClientSettings settings;
   private NovaKms kms;
+  private boolean isReleased;
   private Optional<Boolean> consistent = Optional.empty();
 
   ConfiguredCluster(ClientSettings settings) {
@@ -29,12 +30,19 @@ final class ConfiguredCluster implements Supplier<NovaKms> {
       }
       consistent = settings.configConsistent();
       kms = settings.connect();
+      if (isReleased) {
+        kms.close();
+      }
     }
     return consistent.map(kms::consistent).orElse(kms);
   }
 
-  /** Closes the client, if there is one. A later {@link #get} creates another. */
+  /**
+   * Closes the client, if there is one. A later {@link #get}, as from a bean's destructor, returns
+   * a closed client, which works but keeps no threads between calls.
+   */
   synchronized void release() {
+    isReleased = true;
     if (kms != null) {
       kms.close();
       kms = null;

@@ -187,6 +187,34 @@ class LifetimeTest {
     assertThat(first.get(1, TimeUnit.MINUTES)).isSameAs(second.get(1, TimeUnit.MINUTES));
   }
 
+  /** A bean's {@code @PreDestroy} method runs after the app's config sources were closed. */
+  @Test
+  void lateReadsOfAClosedConfigSourceKeepNoConnection() {
+    Set<Integer> ports = ConcurrentHashMap.newKeySet();
+    LocalServer.Responder recording =
+        exchange -> {
+          ports.add(exchange.getRemoteAddress().getPort());
+          return "{\"value\":\"YQ==\"}";
+        };
+    try (LocalServer runtime = LocalServer.answering(recording)) {
+      Map<String, String> settings =
+          Map.of("via", "capsule", "capsule-url", runtime.url().toString());
+      NovaKmsConfigSource source =
+          new NovaKmsConfigSource(
+              new ConfiguredCluster(
+                  new ClientSettings(
+                      name -> settings.get(name.replace(ClientSettings.PREFIX, "")))));
+
+      source.close();
+      for (int read = 0; read < 20; read++) {
+        assertThat(source.getValue("nova-kms/a")).isEqualTo("a");
+      }
+
+      // The system may give a port to a later connection again.
+      assertThat(ports).hasSizeGreaterThan(10);
+    }
+  }
+
   @Test
   void closedClientReleasesItsResourcesAfterEachCall() {
     AtomicInteger releases = new AtomicInteger();
