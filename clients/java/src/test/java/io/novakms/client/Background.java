@@ -43,6 +43,9 @@ final class Background {
 
   private static boolean waitsForALock(Thread thread) {
     StackTraceElement[] stack = thread.getStackTrace();
+    if (stack.length > 0 && stack[0].getClassName().startsWith(Background.class.getPackageName())) {
+      return thread.getState() == Thread.State.BLOCKED;
+    }
     for (int i = 1; i < stack.length; i++) {
       if (stack[i].getClassName().startsWith(Background.class.getPackageName())) {
         return stack[i - 1].getClassName().equals(ReentrantLock.class.getName())
