@@ -162,6 +162,34 @@ class DurableClaimsTest {
   }
 
   @Test
+  void slowDisksCauseNoRepeatedVotes() {
+    start(Map.of());
+    syncsOfAWrite(false);
+    cluster
+        .machines()
+        .forEach(node -> node.delays().slow("sync journal-.*", Duration.ofMillis(800)));
+
+    assertThat(syncsOfAWrite(true)).containsOnly(3L);
+  }
+
+  @Test
+  void slowDisksThatAreBusyWithPlainWritesAlsoDecideAClaimAndAPayment() {
+    start(Map.of());
+    c.kill();
+    List.of(a, b).forEach(node -> node.delays().slow("sync journal-.*", Duration.ofMillis(1_100)));
+    AppClient app = cluster.app();
+    for (int i = 0; i < 40; i++) {
+      ObjectNode write = DataCalls.value("plain-" + i, "v");
+      Duration delay = Duration.ofMillis(500L * i);
+      cluster.nodes().begin(app.process(), delay, () -> app.call(b, "PUT", "/kms/data", write));
+    }
+    cluster.pass(Duration.ofSeconds(2));
+
+    ok(cluster.put(a, "claimed", "v", true));
+    ok(calls.use(a, "/kms/sign", KEY.pay(++names, 30)));
+  }
+
+  @Test
   void outcomesOfRequestsOutlastARestartOfAllMembers() {
     start(Map.of());
     ObjectNode write =

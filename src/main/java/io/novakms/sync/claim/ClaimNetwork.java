@@ -207,12 +207,19 @@ final class ClaimNetwork implements Operation.Network {
           .filter(peer -> members.contains(peer.wallet()))
           .forEach(peer -> submit(peer, call));
       now.unknown().keySet().forEach(wallet -> operation.failed(round, wallet));
-      context.scheduler().after(timeout.dividedBy(ROUNDS), () -> operation.expired(round));
     }
-    Wallet self = context.self().get();
-    if (!members.contains(self)) {
-      return;
+    CompletableFuture<Void> own =
+        members.contains(self()) ? vote(operation, round, request) : ClaimWriter.DONE;
+    if (!now.isAlone()) {
+      // Peers wait for their disks too, and may refuse a repetition before their vote arrives.
+      own.whenComplete(
+          (_, _) ->
+              context.scheduler().after(timeout.dividedBy(ROUNDS), () -> operation.expired(round)));
     }
+  }
+
+  /** Asks this node, and returns a future that completes once its disk has the vote or fails. */
+  private CompletableFuture<Void> vote(Operation operation, Round round, ClaimRequest request) {
     try {
       Written<ClaimResponse> vote =
           member.memory.writer.run(() -> answer(operation.secret(), request));
@@ -222,8 +229,10 @@ final class ClaimNetwork implements Operation.Network {
         vote.durable()
             .whenCompleteAsync((_, _) -> takeOwn(operation, round, vote), context.scheduler());
       }
+      return vote.durable();
     } catch (KmsException e) {
-      operation.failed(round, self);
+      operation.failed(round, self());
+      return ClaimWriter.DONE;
     }
   }
 

@@ -64,6 +64,10 @@ final class KeyTurns {
       return outcome.get();
     }
 
+    private boolean awaitsProposal() {
+      return operation != null && operation.hasProposed() && !operation.result().isDone();
+    }
+
     private long proposedBytes() {
       return outcome == null && operation != null ? operation.proposedBytes() : 0;
     }
@@ -84,7 +88,8 @@ final class KeyTurns {
 
   /**
    * Gives each turn an outcome. It gives up once neither they nor the operations that they wait for
-   * have had a decision for a whole time-out.
+   * have had a decision for a whole time-out. Like a promise, a proposal waits for disks, so a
+   * request that awaits one gets at least two time-outs.
    */
   void run(VerifiedSecret secret, List<Turn> turns) {
     try {
@@ -123,11 +128,13 @@ final class KeyTurns {
   private final class Request {
     private final VerifiedSecret secret;
     private final long begun = context.ticker().nanos();
+    private final List<Turn> own;
     private final MemberWait members;
     private long lastDecided = begun;
 
     Request(VerifiedSecret secret, List<Turn> turns) {
       this.secret = secret;
+      this.own = turns;
       this.members =
           new MemberWait(
               context,
@@ -230,8 +237,9 @@ final class KeyTurns {
     }
 
     private Duration left() {
+      long least = own.stream().anyMatch(Turn::awaitsProposal) ? timeout.toNanos() : 0;
       long extension =
-          Math.min(lastDecided - begun, (MemberWait.MAX_TIMEOUTS - 1) * timeout.toNanos());
+          Math.clamp(lastDecided - begun, least, (MemberWait.MAX_TIMEOUTS - 1) * timeout.toNanos());
       return members.left(timeout.plusNanos(extension));
     }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
  * contribute nothing to it. Safe for use by many threads.
  */
 public final class LedgerRegisters {
-  /** An update waits for this many write time-outs if other nodes keep getting ahead of it. */
+  /** An update waits for this many write time-outs once it has proposed or was overtaken. */
   private static final int MAX_TIMEOUTS = 2;
 
   private final Claims claims;
@@ -142,8 +142,10 @@ public final class LedgerRegisters {
 
   private Decided await(Operation operation) {
     Optional<Decided> decided = waiting.await(operation.result(), timeout);
-    for (int waited = 1; waited < MAX_TIMEOUTS && operation.wasOvertaken(); waited++) {
-      decided = decided.or(() -> waiting.await(operation.result(), timeout));
+    for (int waited = 1; waited < MAX_TIMEOUTS; waited++) {
+      if (operation.wasOvertaken() || operation.hasProposed()) {
+        decided = decided.or(() -> waiting.await(operation.result(), timeout));
+      }
     }
     return decided.orElseThrow(
         () -> undecided(operation.recordKey().key(), operation.whyUndecided()));

@@ -211,6 +211,11 @@ final class Operation {
     return wasOvertaken;
   }
 
+  /** Returns whether a majority has given its promise, so that a proposal was sent. */
+  synchronized boolean hasProposed() {
+    return firstSentMs != Long.MAX_VALUE;
+  }
+
   /** Returns the size of the value that the present round proposes, or 0. Takes no lock. */
   long proposedBytes() {
     return Optional.ofNullable(round)
