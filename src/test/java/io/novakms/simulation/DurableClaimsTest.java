@@ -13,11 +13,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 class DurableClaimsTest {
   private static final Duration TWO_TICKS = Duration.ofSeconds(10);
   private static final Duration SLOW_SYNC = Duration.ofMillis(100);
+  private static final int ROUNDS = 5;
   private static final Payments KEY = new Payments("budgeted", 100, 3_600);
 
   static final Map<String, String> SOON_COMPACTED =
@@ -172,6 +177,29 @@ class DurableClaimsTest {
     assertThat(syncsOfAWrite(true)).containsOnly(3L);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {400, 600})
+  void nodesWithSlowDisksTakeTurnsAtOneBudget(int syncMs) {
+    List<Integer> statuses =
+        callAllAtOnce(
+            syncMs,
+            (node, _) -> cluster.app().call(node, "POST", "/kms/sign", KEY.pay(++names, 1)));
+
+    assertThat(statuses).containsOnly(200);
+  }
+
+  @Test
+  void nodesWithSlowDisksDecideWhoCreatesAKey() {
+    List<Integer> statuses =
+        callAllAtOnce(
+            400, (node, round) -> cluster.sendPut(node, "lock-" + round, node.name(), true));
+
+    assertThat(statuses)
+        .containsOnly(200, 409)
+        .filteredOn(Integer.valueOf(200)::equals)
+        .hasSize(ROUNDS);
+  }
+
   @Test
   void slowDisksThatAreBusyWithPlainWritesAlsoDecideAClaimAndAPayment() {
     start(Map.of());
@@ -308,6 +336,24 @@ class DurableClaimsTest {
     restart(List.of(b));
 
     assertThat(TestClaims.areJournaled(a.node().keptClaims())).isTrue();
+  }
+
+  /** Returns the statuses of several rounds, in each of which all nodes get a call at once. */
+  private List<Integer> callAllAtOnce(
+      int syncMs, BiFunction<Machine, Integer, AppClient.Reply> call) {
+    start(Map.of());
+    Duration sync = Duration.ofMillis(syncMs);
+    cluster.machines().forEach(node -> node.delays().slow("sync journal-.*", sync));
+    List<CompletableFuture<AppClient.Reply>> replies = new ArrayList<>();
+    for (int round : IntStream.range(0, ROUNDS).toArray()) {
+      Duration delay = TWO_TICKS.multipliedBy(round);
+      for (Machine node : cluster.machines()) {
+        replies.add(
+            cluster.nodes().begin(cluster.app().process(), delay, () -> call.apply(node, round)));
+      }
+    }
+    cluster.nodes().becomes(() -> replies.stream().allMatch(CompletableFuture::isDone));
+    return replies.stream().map(reply -> reply.join().status()).toList();
   }
 
   private void start(Map<String, String> settings) {

@@ -226,6 +226,8 @@ final class ClaimNetwork implements Operation.Network {
       if (vote.durable().isDone()) {
         takeOwn(operation, round, vote);
       } else {
+        long begun = context.ticker().nanos();
+        vote.durable().thenRun(() -> turns.voted(context.ticker().since(begun)));
         vote.durable()
             .whenCompleteAsync((_, _) -> takeOwn(operation, round, vote), context.scheduler());
       }

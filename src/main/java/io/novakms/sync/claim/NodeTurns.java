@@ -39,6 +39,9 @@ final class NodeTurns {
   // Guarded by the lock of this object.
   private final Map<RecordKey, Queue> queues = new HashMap<>();
 
+  /** How long this node's latest vote waited for its disk. No round trip of a claim is shorter. */
+  private long voteNanos;
+
   /** The nodes that use one key. Times are those of the ticker. */
   private final class Queue {
     /** The node that is next comes first. */
@@ -57,7 +60,8 @@ final class NodeTurns {
 
     long dueAt(Wallet node) {
       int trips = claimant == null || claimant.equals(node) ? 0 : TRIPS_PER_TURN;
-      return changedAt + tripNanos * (trips + (long) TRIPS_TO_START * place(node));
+      return changedAt
+          + Math.max(tripNanos, voteNanos) * (trips + (long) TRIPS_TO_START * place(node));
     }
 
     int place(Wallet node) {
@@ -65,7 +69,7 @@ final class NodeTurns {
     }
   }
 
-  /** Creates turns for which nobody waits longer than {@code maxWait}. */
+  /** Creates turns for which nobody waits longer than {@code maxWait}, or twice that for disks. */
   NodeTurns(SyncContext context, Duration maxWait) {
     this.self = context.self();
     this.scheduler = context.scheduler();
@@ -74,8 +78,13 @@ final class NodeTurns {
   }
 
   /** Returns the longest time until the future of {@link #turn} completes. */
-  Duration maxWait() {
-    return Duration.ofNanos(maxWaitNanos);
+  synchronized Duration maxWait() {
+    return Duration.ofNanos(maxWaitNanos + Math.min(TRIPS_PER_TURN * voteNanos, maxWaitNanos));
+  }
+
+  /** Notes that a vote of this node has reached its disk after {@code time}. */
+  synchronized void voted(Duration time) {
+    voteNanos = time.toNanos();
   }
 
   /** Notes that {@code node} claimed the key, and whether this member gave its promise. */
@@ -103,7 +112,7 @@ final class NodeTurns {
    * scheduler takes no more tasks.
    */
   CompletableFuture<Void> turn(RecordKey key) {
-    return turn(key, ticker.nanos() + maxWaitNanos);
+    return turn(key, ticker.nanos() + maxWait().toNanos());
   }
 
   /** As {@link #turn}, but not before {@code backOff} is over or another turn has ended. */
@@ -114,7 +123,7 @@ final class NodeTurns {
   /** Forgets the keys that nobody has used for the longest wait. */
   synchronized void sweep() {
     long now = ticker.nanos();
-    queues.values().removeIf(queue -> now - queue.changedAt > maxWaitNanos);
+    queues.values().removeIf(queue -> now - queue.changedAt > maxWait().toNanos());
   }
 
   private synchronized CompletableFuture<Void> turn(RecordKey key, long deadline) {
