@@ -106,6 +106,22 @@ class DurableClaimsTest {
   }
 
   @Test
+  void nodeWhoseDiskHangsRepeatsALostRequestForAVote() {
+    start(Map.of());
+    ok(cluster.put(a, "taken", "first", true));
+    cluster.pass(TWO_TICKS);
+    a.delays().hang("sync journal-.*");
+    Network.Link link = new Network.Link(a.name(), c.name());
+    cluster.nodes().network().cut(link);
+    cluster
+        .app()
+        .process()
+        .after(Duration.ofMillis(500), () -> cluster.nodes().network().mend(link));
+
+    assertThat(cluster.put(a, "taken", "second", true).status()).isEqualTo(409);
+  }
+
+  @Test
   void plainWriteTakesOneSyncAndAClaimThree() {
     start(Map.of());
     // An app's first call writes key records.

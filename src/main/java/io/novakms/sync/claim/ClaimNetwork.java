@@ -211,11 +211,20 @@ final class ClaimNetwork implements Operation.Network {
     CompletableFuture<Void> own =
         members.contains(self()) ? vote(operation, round, request) : ClaimWriter.DONE;
     if (!now.isAlone()) {
-      // Peers wait for their disks too, and may refuse a repetition before their vote arrives.
-      own.whenComplete(
-          (_, _) ->
-              context.scheduler().after(timeout.dividedBy(ROUNDS), () -> operation.expired(round)));
+      expireAfter(own, () -> operation.expired(round));
     }
+  }
+
+  /**
+   * Starts a round's timer once this node's vote is on its disk, because peers wait for their disks
+   * too, and may refuse a repetition before their vote arrives. A disk that hangs only delays it.
+   */
+  private void expireAfter(CompletableFuture<Void> ownVote, Runnable expire) {
+    CompletableFuture<Void> voted = ownVote.copy();
+    if (!voted.isDone()) {
+      context.scheduler().after(timeout.dividedBy(2), () -> voted.complete(null));
+    }
+    voted.whenComplete((_, _) -> context.scheduler().after(timeout.dividedBy(ROUNDS), expire));
   }
 
   /** Asks this node, and returns a future that completes once its disk has the vote or fails. */

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  * writes that start from the same state one takes effect at most, and nothing that was answered is
  * undone by the others. Safe for use by many threads.
  *
- * <p>Each waits for {@code KMS_WRITE_TIMEOUT_MS} at most. Plain writes go on by {@link
+ * <p>Each waits as long as {@link KeyTurns} allows. Plain writes go on by {@link
  * io.novakms.sync.push.ReplicatedWrites}, which takes part by itself where it meets a conditional
  * one.
  *

@@ -65,7 +65,7 @@ public final class LedgerRegisters {
   }
 
   /**
-   * Waits, for half a write time-out at most, until an {@link #update} is unlikely to collide with
+   * Waits, for one write time-out at most, until an {@link #update} is unlikely to collide with
    * that of another node. It returns at once if no other node has just used the ledger.
    */
   public void awaitTurn(String key) {

@@ -69,7 +69,10 @@ final class NodeTurns {
     }
   }
 
-  /** Creates turns for which nobody waits longer than {@code maxWait}, or twice that for disks. */
+  /**
+   * Creates turns for which nobody waits longer than {@code maxWait}, or with slow disks twice
+   * that.
+   */
   NodeTurns(SyncContext context, Duration maxWait) {
     this.self = context.self();
     this.scheduler = context.scheduler();
@@ -112,7 +115,8 @@ final class NodeTurns {
    * scheduler takes no more tasks.
    */
   CompletableFuture<Void> turn(RecordKey key) {
-    return turn(key, ticker.nanos() + maxWait().toNanos());
+    // Only a ledger's turn is awaited outside the time-out of its claim.
+    return turn(key, ticker.nanos() + (key.isLedger() ? maxWait().toNanos() : maxWaitNanos));
   }
 
   /** As {@link #turn}, but not before {@code backOff} is over or another turn has ended. */
