@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -143,12 +144,13 @@ class FullMemoryIT {
     }
   }
 
-  /** Where there is no memory for a request now, the app is told to try again, and does. */
+  /** The app retries if the node has no memory for the request (503) or for its wait (429). */
   private static void assertServed(AppClient app) {
     await()
         .atMost(Clusters.DEADLINE)
         .pollDelay(Duration.ZERO)
-        .ignoreExceptionsMatching(e -> e instanceof AppCallException busy && busy.status() == 503)
+        .ignoreExceptionsMatching(
+            e -> e instanceof AppCallException busy && Set.of(429, 503).contains(busy.status()))
         .untilAsserted(
             () -> {
               assertThat(app.derive("a/key", "", 32)).hasSize(32);
