@@ -21,10 +21,9 @@ enum Hosting {
           '%s' init node --settings cluster.env --cert front.pem --cert-key front.key \\
             --port %d --health-port "$HEALTH_PORT" --set KMS_WARM_UP_SECONDS=0 \\
             $(sed -En 's/^(JMX_PORT|KMS_BOOTSTRAP|.*_(PEERS|SECONDS|MINUTE|TMPFS))=/--set=&/p' node.env) \\
-            --set "KMS_CA_FILE=$KMS_CA_FILE" --set KMS_CUSTODIANS=%s
+            --set "KMS_CA_FILE=$KMS_CA_FILE" --set KMS_CUSTODIANS=none
           """
-              .formatted(
-                  release.command(), node.port(), release.equals(Release.present()) ? "none" : ""));
+              .formatted(release.command(), node.port()));
       start(node, release);
     }
 
