@@ -82,10 +82,11 @@ enum Hosting {
     @Override
     void start(OperatedNode node, Release release) {
       int logged = node.log().length();
+      // The option stands for an updated Java, which this WAR needs under the former scripts.
       node.launch(
           """
           set -a; . ./node.env; . ./server.env
-          LAUNCH_JBOSS_IN_BACKGROUND=true PREPEND_JAVA_OPTS=%s
+          LAUNCH_JBOSS_IN_BACKGROUND=true PREPEND_JAVA_OPTS='%s -XX:-UseBASE64Intrinsics'
           exec wildfly/bin/standalone.sh
           """
               .formatted(QUICK_START));
