@@ -55,7 +55,7 @@ public final class AppUse {
 
   /** As {@link #merge}, but the result has no more names than the largest record. */
   AppUse mergeWithinLimit(AppUse other) {
-    return merge(other).trim(UseLimits.DEFAULT.appBytes());
+    return merge(other).trim(UseLimits.APP_BYTES);
   }
 
   /** Adds only the generations of {@code other}, and returns this object. */

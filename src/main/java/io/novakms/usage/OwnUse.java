@@ -15,23 +15,13 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Tells this node and its peers what this node knows about the use of keys. Thread-safe. */
-public final class OwnUse implements SyncHandler {
-  private final UseNotes notes;
-  private final UseRecords uses;
-  private final KeyRecords records;
-  private final OwnRun own;
-  private final CatchUp catchUp;
-
-  /** Creates the handler of {@link UsePoll#TYPE}. */
-  public OwnUse(UseNotes notes, UseRecords uses, KeyRecords records, OwnRun own, CatchUp catchUp) {
-    this.notes = notes;
-    this.uses = uses;
-    this.records = records;
-    this.own = own;
-    this.catchUp = catchUp;
-  }
-
+/**
+ * The handler of {@link UsePoll#TYPE}. It tells this node and its peers what this node knows about
+ * the use of keys. Thread-safe.
+ */
+public record OwnUse(
+    UseNotes notes, UseRecords uses, KeyRecords records, OwnRun own, CatchUp catchUp)
+    implements SyncHandler {
   @Override
   public ObjectNode answer(SyncRequest request) {
     Optional<AppId> app = Optional.ofNullable(request.inner().get("app_id")).map(OwnUse::app);

@@ -3,7 +3,6 @@ package io.novakms.usage;
 import io.novakms.model.AppId;
 import io.novakms.usage.UsedName.Kind;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The use that this process has seen. Noting never waits or fails. An app's notes stay until they
@@ -20,7 +20,6 @@ import java.util.function.Consumer;
  */
 public final class UseNotes {
   private final Clock clock;
-  private final UseLimits limits;
   private final AtomicLong totalBytes = new AtomicLong();
   private final AtomicLong changes = new AtomicLong();
 
@@ -97,7 +96,7 @@ public final class UseNotes {
       int bytes = UseCodec.bytes(name);
       int taken = bytesByKind[name.kind().ordinal()];
       if (name.kind() != Kind.MESSAGES
-          && taken + bytes > limits.roomBeside(totalBytes.get() - taken)) {
+          && taken + bytes > UseLimits.roomBeside(totalBytes.get() - taken)) {
         return false;
       }
       bytesByKind[name.kind().ordinal()] += bytes;
@@ -111,9 +110,8 @@ public final class UseNotes {
   }
 
   /** Creates empty notes. */
-  public UseNotes(Clock clock, UseLimits limits) {
+  public UseNotes(Clock clock) {
     this.clock = clock;
-    this.limits = limits;
   }
 
   /** Notes that {@code app} has used {@code name} now, and with it any generation of the key. */
@@ -149,23 +147,13 @@ public final class UseNotes {
 
   /** Returns the apps with notes that are not written yet, in the order of their ids. */
   List<AppId> unwritten() {
-    List<AppId> found = new ArrayList<>();
-    for (AppId app : apps()) {
-      visit(
-          app,
-          notes -> {
-            if (!notes.isWritten()) {
-              found.add(app);
-            }
-          });
-    }
-    return found;
+    return apps().stream()
+        .filter(app -> visit(app, notes -> !notes.isWritten()).orElse(false))
+        .toList();
   }
 
   Optional<Copy> copy(AppId app) {
-    AtomicReference<Copy> copy = new AtomicReference<>();
-    visit(app, notes -> copy.set(new Copy(new AppUse().merge(notes.use), notes.lastChange)));
-    return Optional.ofNullable(copy.get());
+    return visit(app, notes -> new Copy(new AppUse().merge(notes.use), notes.lastChange));
   }
 
   /** Records that the cluster holds what {@code copy} has. */
@@ -189,12 +177,15 @@ public final class UseNotes {
     }
   }
 
-  private void visit(AppId app, Consumer<OfApp> action) {
+  /** Returns the result of {@code action} under the app's lock; empty if the app has no notes. */
+  private <T> Optional<T> visit(AppId app, Function<OfApp, T> action) {
+    AtomicReference<T> result = new AtomicReference<>();
     apps.computeIfPresent(
         app,
         (id, notes) -> {
-          action.accept(notes);
+          result.set(action.apply(notes));
           return notes;
         });
+    return Optional.ofNullable(result.get());
   }
 }

@@ -28,8 +28,16 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Asks every member for the use of keys, including the notes that it has not written yet. A
  * majority would not do, because any one member may have served the last request. Thread-safe.
+ *
+ * @param timeout how long the poll waits for the members
  */
-public final class UsePoll {
+public record UsePoll(
+    OwnUse own,
+    SyncContext context,
+    Supplier<PeerSet> members,
+    KeyMembers releases,
+    Clock clock,
+    Duration timeout) {
   /** The type of the request to {@code /sync}. */
   public static final String TYPE = "usage";
 
@@ -41,29 +49,6 @@ public final class UsePoll {
           + " it, and ask again.";
   private static final String UNABLE =
       " notes no use. Upgrade it to release 2.0.0 or later, or remove it.";
-
-  private final OwnUse own;
-  private final SyncContext context;
-  private final Supplier<PeerSet> members;
-  private final KeyMembers releases;
-  private final Clock clock;
-  private final Duration timeout;
-
-  /** Creates a poll that waits {@code timeout} for the members. */
-  public UsePoll(
-      OwnUse own,
-      SyncContext context,
-      Supplier<PeerSet> members,
-      KeyMembers releases,
-      Clock clock,
-      Duration timeout) {
-    this.own = own;
-    this.context = context;
-    this.members = members;
-    this.releases = releases;
-    this.clock = clock;
-    this.timeout = timeout;
-  }
 
   /** Returns the names and generations of one app. */
   public UseReport of(VerifiedSecret secret, AppId app) {
@@ -85,10 +70,7 @@ public final class UsePoll {
     now.peers().stream()
         .filter(peer -> !unable.contains(peer.wallet()))
         .forEach(peer -> calls.put(peer.wallet(), context.tryAsk(peer, request, secret, timeout)));
-    Waits.atMost(
-        timeout,
-        CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new)),
-        context.scheduler());
+    Waits.atMost(timeout, Waits.all(calls.values().stream()), context.scheduler());
 
     SortedMap<Wallet, Optional<MemberUse>> responses = new TreeMap<>();
     now.wallets().forEach(wallet -> responses.put(wallet, Optional.empty()));

@@ -11,16 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The key records that hold each app's {@link AppUse}. They are never deleted. Thread-safe. */
-public final class UseRecords {
-  private final KeyRecords records;
-  private final UseLimits limits;
-
-  /** Creates the records of use among {@code records}. */
-  public UseRecords(KeyRecords records, UseLimits limits) {
-    this.records = records;
-    this.limits = limits;
-  }
-
+public record UseRecords(KeyRecords records) {
   /**
    * Merges notes into several records, and keeps count of the room that they all take. Thread-safe.
    */
@@ -43,9 +34,9 @@ public final class UseRecords {
     synchronized CompletableFuture<Void> merge(AppId app, AppUse notes) {
       Optional<byte[]> own = records.local(secret, name(app));
       int ownBytes = own.map(value -> value.length).orElse(0);
-      int room = limits.roomBeside(bytes - ownBytes);
+      int room = UseLimits.roomBeside(bytes - ownBytes);
       byte[] next = merged(own, notes, room);
-      if (own.isPresent() ? Arrays.equals(own.get(), next) : apps >= limits.maxApps()) {
+      if (own.isPresent() ? Arrays.equals(own.get(), next) : apps >= UseLimits.MAX_APPS) {
         return CompletableFuture.completedFuture(null);
       }
       apps += own.isPresent() ? 0 : 1;
@@ -68,7 +59,7 @@ public final class UseRecords {
 
   /** Returns whether the use of an app without a record is no longer stored. */
   boolean isFull(VerifiedSecret secret) {
-    return apps(secret).size() >= limits.maxApps();
+    return apps(secret).size() >= UseLimits.MAX_APPS;
   }
 
   /**

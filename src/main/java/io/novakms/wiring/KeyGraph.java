@@ -19,7 +19,6 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.LedgerRegisters;
 import io.novakms.sync.snapshot.SnapshotPull;
-import io.novakms.usage.UseLimits;
 import io.novakms.usage.UseNotes;
 import io.novakms.usage.UsedName;
 import jakarta.enterprise.inject.Produces;
@@ -73,7 +72,7 @@ final class KeyGraph {
     this.records = new KeyRecords(storage.store, registers, storage.values, members);
     this.locks = new KeyLocks(records, members, storage.store.clock());
     this.displaced = new DisplacedLocks(records, locks);
-    this.notes = new UseNotes(storage.store.clock(), UseLimits.DEFAULT);
+    this.notes = new UseNotes(storage.store.clock());
     this.grants =
         new Grants(
             locks,

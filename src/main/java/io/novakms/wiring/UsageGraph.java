@@ -6,7 +6,6 @@ import io.novakms.sync.push.DeltaPush;
 import io.novakms.usage.CoverageKeeper;
 import io.novakms.usage.OwnRun;
 import io.novakms.usage.OwnUse;
-import io.novakms.usage.UseLimits;
 import io.novakms.usage.UsePoll;
 import io.novakms.usage.UseRecords;
 import io.novakms.usage.UseWriter;
@@ -35,7 +34,7 @@ final class UsageGraph {
     SyncContext context = peers.context;
     Clock clock = storage.store.clock();
     DeltaPush push = replication.push;
-    UseRecords uses = new UseRecords(keys.records, UseLimits.DEFAULT);
+    UseRecords uses = new UseRecords(keys.records);
     // A removed node may still read an old block, and then serves for one more lease.
     Duration afterRemoval = config.chain().maxAge().plus(config.tick().lease());
     OwnRun.Parts parts =

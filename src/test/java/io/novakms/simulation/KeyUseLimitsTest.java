@@ -29,7 +29,6 @@ import tools.jackson.databind.JsonNode;
 class KeyUseLimitsTest {
   private static final AppId APP = AppId.of(2);
   private static final int FIRST_OTHER = 100;
-  private static final UseLimits LIMITS = UseLimits.DEFAULT;
   private static final Duration TICKS = Duration.ofSeconds(30);
 
   private final ChangingCluster cluster =
@@ -81,7 +80,7 @@ class KeyUseLimitsTest {
 
   @Test
   void useOfAnAppBeyondTheMaximumIsNotStoredAndIsReportedAsUnknown() {
-    copyRecord(recordOfPaths(1), LIMITS.maxApps() - 2);
+    copyRecord(recordOfPaths(1), UseLimits.MAX_APPS - 2);
     assertThat(list().get("unknown")).isEmpty();
     AppId last = AppId.of(1_000_000);
     notePaths(last, 1, 0);

@@ -31,8 +31,7 @@ class UseNotesTest {
             public Instant instant() {
               return now;
             }
-          },
-          UseLimits.DEFAULT);
+          });
 
   @Test
   void repeatedUseNeedsAnotherWriteOnlyInAnotherHour() {

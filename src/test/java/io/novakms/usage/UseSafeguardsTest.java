@@ -51,8 +51,8 @@ class UseSafeguardsTest {
 
     /** Begins a process, which has the records of the former one but not its notes. */
     void start() {
-      notes = new UseNotes(keys.node.clock, UseLimits.DEFAULT);
-      uses = new UseRecords(keys.records, UseLimits.DEFAULT);
+      notes = new UseNotes(keys.node.clock);
+      uses = new UseRecords(keys.records);
       OwnRun.Parts parts =
           new OwnRun.Parts(
               keys.records,
