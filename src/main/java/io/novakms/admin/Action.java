@@ -1,5 +1,6 @@
 package io.novakms.admin;
 
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -15,11 +16,11 @@ record Action<R>(Work<R> work, Shown<R> result, Function<R, String> summary) {
     R run(Arguments given) throws InterruptedException;
   }
 
-  /** The result as a value of its open type, and the detail of the audit event. */
-  record Done(Object value, String detail) {}
-
-  Done run(Arguments given) throws InterruptedException {
+  /** Returns the result as a value of its open type, and gives {@code done} its audit detail. */
+  Object run(Arguments given, Consumer<String> done) throws InterruptedException {
     R outcome = work.run(given);
-    return new Done(result.value().apply(outcome), summary.apply(outcome) + given.consent());
+    Object value = result.value().apply(outcome);
+    done.accept(summary.apply(outcome) + given.consent());
+    return value;
   }
 }

@@ -16,6 +16,7 @@ import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppStatus;
 import io.novakms.registry.AppStatuses;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.AppStorage;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
@@ -24,7 +25,6 @@ import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Write;
 import io.novakms.sync.repair.Repair;
 import io.novakms.usage.UsePoll;
-import io.novakms.usage.UseReport;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.List;
@@ -73,24 +73,18 @@ record AppDataOperations(
 
   UsageReport usage() {
     return UsageReport.of(
-        withRecords(RecordsUnderSecret::storage),
+        withSecret(secret -> store.under(secret.hash()).storage()),
         metrics.appLoads().totals(),
         metrics.envelopeCallers().recent(),
         store.limits(),
         settings.current().apps(),
         registry,
-        keyUse());
-  }
-
-  private UseReport keyUse() {
-    try (GatePermit permit = gate.enterAsPeer()) {
-      return poll.generationsOfAll(permit.secret());
-    }
+        withSecret(poll::generationsOfAll));
   }
 
   Deletion checkDeletion(String id) {
     AppId app = revoked(id);
-    return withRecords(records -> result(records, app, 0));
+    return withSecret(secret -> result(store.under(secret.hash()), app, 0));
   }
 
   /** Returns the app with {@code id} if the registry says now that it is revoked. */
@@ -135,9 +129,9 @@ record AppDataOperations(
     return new Deletion(deleted, left, hasAll && left.values() == 0);
   }
 
-  private <T> T withRecords(Function<RecordsUnderSecret, T> reader) {
+  private <T> T withSecret(Function<VerifiedSecret, T> reader) {
     try (GatePermit permit = gate.enterAsPeer()) {
-      return reader.apply(store.under(permit.secret().hash()));
+      return reader.apply(permit.secret());
     }
   }
 

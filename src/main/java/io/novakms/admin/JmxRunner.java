@@ -26,14 +26,15 @@ record JmxRunner(Operations operations, AuditLog audit) {
   @Inject
   JmxRunner {}
 
-  /** Adds every operation that JMX offers to {@code bean}. */
-  void addTo(OpenBean<?> bean) {
+  /** Adds every operation that JMX offers to {@code bean}, and returns it. */
+  OpenBean<?> addTo(OpenBean<?> bean) {
     for (AdminOperation operation : AdminOperation.values()) {
       if (operation.jmxName().isPresent()) {
         Action<?> work = operations.actionOf(operation);
         bean.operation(operation.info(work.result()), given -> run(operation, work, given));
       }
     }
+    return bean;
   }
 
   /** Runs {@code work}, writes the audit event, and returns a value of an open type. */
@@ -41,9 +42,7 @@ record JmxRunner(Operations operations, AuditLog audit) {
     Arguments given = Arguments.ofJmx(operation.parameters(), arguments);
     Call call = new Call(operation.event(), given.target(), audit.stopwatch());
     try {
-      Action.Done done = work.run(given);
-      write(call, Outcome.OK, done.detail());
-      return done.value();
+      return work.run(given, detail -> write(call, Outcome.OK, detail));
     } catch (UnfitArgument e) {
       write(call, Outcome.REFUSED, e.getMessage());
       throw new IllegalArgumentException(e.getMessage());

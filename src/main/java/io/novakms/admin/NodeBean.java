@@ -43,14 +43,6 @@ import java.util.stream.Stream;
 final class NodeBean {
   private NodeBean() {}
 
-  /** Returns the bean with all attributes, and with every operation that JMX offers. */
-  static OpenBean<NodeSnapshot> of(
-      NodeObserver observer, KmsConfig config, Custody custody, JmxRunner runner) {
-    OpenBean<NodeSnapshot> bean = attributes(observer, config, custody);
-    runner.addTo(bean);
-    return bean;
-  }
-
   /** Returns a bean that has only the attributes. */
   static OpenBean<NodeSnapshot> attributes(
       NodeObserver observer, KmsConfig config, Custody custody) {

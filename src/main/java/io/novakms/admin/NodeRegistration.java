@@ -43,7 +43,7 @@ public class NodeRegistration {
     registration =
         Registration.of(
             ManagementFactory.getPlatformMBeanServer(),
-            NodeBean.of(observer, config, custody, runner));
+            runner.addTo(NodeBean.attributes(observer, config, custody)));
     keeper = Executors.newSingleThreadScheduledExecutor(threads);
     keeper.scheduleWithFixedDelay(registration::keep, 1, 1, TimeUnit.SECONDS);
   }

@@ -94,6 +94,11 @@ final class OpenBean<S> implements DynamicMBean {
     return attribute.value().get();
   }
 
+  /** Returns every attribute, in the order in which they were added. */
+  AttributeList allAttributes() {
+    return getAttributes(attributes.keySet().toArray(String[]::new));
+  }
+
   /** Those that there are, as the interface demands. */
   @Override
   public AttributeList getAttributes(String[] names) {

@@ -3,8 +3,6 @@ package io.novakms.admin;
 import java.util.Locale;
 import java.util.stream.Stream;
 import javax.management.AttributeList;
-import javax.management.MBeanAttributeInfo;
-import javax.management.MBeanInfo;
 import javax.management.openmbean.CompositeData;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -18,11 +16,6 @@ public final class OpenJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private OpenJson() {}
-
-  /** Returns the names of a bean's attributes. */
-  public static String[] attributeNames(MBeanInfo bean) {
-    return Stream.of(bean.getAttributes()).map(MBeanAttributeInfo::getName).toArray(String[]::new);
-  }
 
   /** Returns an object with one field for each attribute. */
   public static ObjectNode ofAttributes(AttributeList attributes) {

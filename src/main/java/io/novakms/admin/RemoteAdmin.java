@@ -32,7 +32,7 @@ public class RemoteAdmin {
 
   /** Returns every attribute. */
   public ObjectNode status() {
-    return OpenJson.ofAttributes(bean.getAttributes(OpenJson.attributeNames(bean.getMBeanInfo())));
+    return OpenJson.ofAttributes(bean.allAttributes());
   }
 
   /**
@@ -47,9 +47,7 @@ public class RemoteAdmin {
     Arguments given = Arguments.ofJson(operation.parameters(), request);
     given.target().ifPresent(about);
     try {
-      Action.Done result = operations.actionOf(operation).run(given);
-      done.accept(result.detail());
-      return OpenJson.ofResult(result.value());
+      return OpenJson.ofResult(operations.actionOf(operation).run(given, done));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KmsException(Kind.UNAVAILABLE, "the operation was interrupted", e);

@@ -22,7 +22,7 @@ import jakarta.inject.Inject;
 
 /** The operations of the {@link NodeBean} that rotate the master secret, and their results. */
 @Dependent
-final class RotationOperations {
+record RotationOperations(Rotations rotations, Gate gate) {
   static final Shown<SecretHash> HASH = STRING.of(SecretHash::toString);
 
   static final Shown<Candidate> CANDIDATE =
@@ -55,14 +55,8 @@ final class RotationOperations {
           .with("refusesExposures", BOOLEAN.of(check -> true))
           .as("RotationCheckData");
 
-  private final Rotations rotations;
-  private final Gate gate;
-
   @Inject
-  RotationOperations(Rotations rotations, Gate gate) {
-    this.rotations = rotations;
-    this.gate = gate;
-  }
+  RotationOperations {}
 
   static String summaryOfCheck(RotationCheck check) {
     return check.commitProblems().isEmpty()

@@ -35,7 +35,7 @@ final class AdminNode {
             graph.bean(SafetyCheck.class));
     return Registration.of(
         server,
-        NodeBean.of(
-            node.observer, node.config, node.custody, new JmxRunner(operations, node.audit)));
+        new JmxRunner(operations, node.audit)
+            .addTo(NodeBean.attributes(node.observer, node.config, node.custody)));
   }
 }
