@@ -10,11 +10,11 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.grant.Grant;
 import io.novakms.grant.GrantToken;
 import io.novakms.model.AppId;
+import io.novakms.model.Base64Url;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
-import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,8 +52,7 @@ final class GrantTokens {
   String seal(VerifiedSecret secret, Grant grant) {
     byte[] terms = JsonMappers.DEFAULT.writeValueAsBytes(grant.toJson());
     byte[] sealed = values.seal(secret.keys().grantKey(grant.app()), terms);
-    String unsigned =
-        grant.app() + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
+    String unsigned = grant.app() + "." + Base64Url.encode(sealed);
     if (unsigned.length() + SIGNATURE_CHARS > GrantToken.MAX_CHARS) {
       throw KmsException.badRequest(
           "the rights are too long for one grant, which holds about 2,300 bytes of them: use"
@@ -80,7 +79,7 @@ final class GrantTokens {
     }
     Grant grant;
     try {
-      byte[] sealed = Base64.getUrlDecoder().decode(parts.group(3));
+      byte[] sealed = Base64Url.decode(parts.group(3));
       byte[] terms = values.open(secret.keys().grantKey(AppId.parse(parts.group(2))), sealed);
       grant = Grant.of(JsonMappers.DEFAULT.readTree(terms));
     } catch (DecryptionException | IllegalArgumentException e) {

@@ -15,6 +15,7 @@ import io.novakms.store.Change;
 import io.novakms.sync.NativeMembers;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
+import io.novakms.sync.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Finds out which other members keep key records. Safe for use by many threads. */
 public final class KeyMembers {
@@ -120,11 +122,8 @@ public final class KeyMembers {
   CompletableFuture<Set<Wallet>> confirm(VerifiedSecret secret, List<Change> records) {
     PeerSet now = members.get();
     Set<Wallet> confirmed = ConcurrentHashMap.newKeySet();
-    CompletableFuture<?>[] calls =
-        now.peers().stream()
-            .map(peer -> confirm(secret, peer, records, confirmed))
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(calls).handle((done, failure) -> pending(now, confirmed));
+    return Waits.all(now.peers().stream().map(peer -> confirm(secret, peer, records, confirmed)))
+        .handle((done, failure) -> pending(now, confirmed));
   }
 
   /**
@@ -146,12 +145,12 @@ public final class KeyMembers {
    */
   CompletableFuture<Void> sendToAny(VerifiedSecret secret, List<Change> records) {
     CompletableFuture<Void> over = new CompletableFuture<>();
-    CompletableFuture<?>[] calls =
+    Stream<CompletableFuture<?>> calls =
         members.get().peers().stream()
             .filter(peer -> kinds.hasStated(peer, SINCE_PROTOCOL))
-            .map(peer -> push(secret, peer, records).thenApply(took -> took && over.complete(null)))
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(calls).whenComplete((done, failure) -> over.complete(null));
+            .map(
+                peer -> push(secret, peer, records).thenApply(took -> took && over.complete(null)));
+    Waits.all(calls).whenComplete((done, failure) -> over.complete(null));
     return over;
   }
 
@@ -162,7 +161,7 @@ public final class KeyMembers {
         .orElseGet(() -> new TreeSet<>(members.get().wallets()));
   }
 
-  private CompletableFuture<Void> confirm(
+  private CompletableFuture<?> confirm(
       VerifiedSecret secret, Peer peer, List<Change> records, Set<Wallet> confirmed) {
     CompletableFuture<Boolean> isAble =
         kinds.hasStated(peer, SINCE_PROTOCOL)
@@ -171,12 +170,7 @@ public final class KeyMembers {
     return isAble
         .thenCompose(
             able -> able ? push(secret, peer, records) : CompletableFuture.completedFuture(false))
-        .thenAccept(
-            isConfirmed -> {
-              if (isConfirmed) {
-                confirmed.add(peer.wallet());
-              }
-            });
+        .thenApply(took -> took && confirmed.add(peer.wallet()));
   }
 
   /** Returns whether the member took all records, and stated the protocol number. */

@@ -15,23 +15,24 @@ public sealed interface Lock {
   long revision();
 
   /** Returns the same lock, as set in {@code revision}. */
-  Lock inRevision(long revision);
+  default Lock inRevision(long revision) {
+    return setAt(at(), revision);
+  }
 
   /** Returns whether {@code other} is the same wallet's lock on the same keys. */
-  boolean isLike(Lock other);
+  default boolean isLike(Lock other) {
+    return equals(other.setAt(at(), revision()));
+  }
+
+  private Lock setAt(Instant at, long revision) {
+    return switch (this) {
+      case Disabled lock -> new Disabled(lock.name(), by(), at, revision);
+      case Minimum lock -> new Minimum(lock.generation(), by(), at, revision);
+    };
+  }
 
   /** Covers the keys named {@code name} or {@code name:…}, with any policy and generation. */
   record Disabled(String name, Wallet by, Instant at, long revision) implements Lock {
-    @Override
-    public Lock inRevision(long next) {
-      return new Disabled(name, by, at, next);
-    }
-
-    @Override
-    public boolean isLike(Lock other) {
-      return other instanceof Disabled that && by.equals(that.by) && name.equals(that.name);
-    }
-
     @Override
     public String toString() {
       return "Disabled[name hidden]";
@@ -39,15 +40,5 @@ public sealed interface Lock {
   }
 
   /** Covers all keys below {@code generation}. */
-  record Minimum(int generation, Wallet by, Instant at, long revision) implements Lock {
-    @Override
-    public Lock inRevision(long next) {
-      return new Minimum(generation, by, at, next);
-    }
-
-    @Override
-    public boolean isLike(Lock other) {
-      return other instanceof Minimum that && by.equals(that.by) && generation == that.generation;
-    }
-  }
+  record Minimum(int generation, Wallet by, Instant at, long revision) implements Lock {}
 }
