@@ -10,9 +10,6 @@ public final class RecentRequests {
   /** The time that the counts cover. */
   public static final Duration WINDOW = Duration.ofMinutes(5);
 
-  /** Steps of five seconds. */
-  private static final int FINE_STEPS = 60;
-
   private final Ticker ticker;
   private final long origin;
   private final AtomicReferenceArray<Slot> slots;
@@ -27,10 +24,6 @@ public final class RecentRequests {
   public record Totals(long answered, long refused, long failed) {}
 
   private record Slot(long number, LongAdder answered, LongAdder refused, LongAdder failed) {}
-
-  RecentRequests(Ticker ticker) {
-    this(ticker, FINE_STEPS);
-  }
 
   /** Divides the window into {@code steps}. Fewer steps take less memory. */
   RecentRequests(Ticker ticker, int steps) {

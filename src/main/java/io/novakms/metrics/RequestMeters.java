@@ -32,6 +32,9 @@ public final class RequestMeters {
   /** With which this node refuses what is right; any other is counted as {@link #OTHER}. */
   private static final List<String> FAILURES = List.of("500", "503", "507", OTHER);
 
+  /** Steps of five seconds. */
+  private static final int STEPS = 60;
+
   private record Kind(String method, String route, int status) {}
 
   private final Meters meters;
@@ -43,7 +46,7 @@ public final class RequestMeters {
   RequestMeters(Meters meters, Ticker ticker) {
     this.meters = meters;
     this.ticker = ticker;
-    this.recent = new RecentRequests(ticker);
+    this.recent = new RecentRequests(ticker, STEPS);
     String help = "Requests of apps that this node answered with 500 or above, by status";
     meters.counters("app.requests.failed", help, "status", failures, Function.identity());
   }

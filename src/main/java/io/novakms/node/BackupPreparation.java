@@ -44,8 +44,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -329,12 +327,7 @@ public final class BackupPreparation {
     }
 
     private boolean await(CompletableFuture<?> future) throws InterruptedException {
-      try {
-        context.scheduler().await(future, context.ticker().until(deadline));
-        return true;
-      } catch (ExecutionException | TimeoutException e) {
-        return false;
-      }
+      return context.scheduler().succeedsWithin(future, context.ticker().until(deadline));
     }
 
     private String describe(String rule) {

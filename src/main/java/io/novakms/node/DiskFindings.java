@@ -60,7 +60,7 @@ final class DiskFindings {
   static String failure(DiskStatus disk) {
     return disk.cause()
         .filter(any -> disk.state() == DiskState.FULL || disk.state() == DiskState.FAILED)
-        .map(cause -> " " + Character.toUpperCase(cause.charAt(0)) + cause.substring(1) + ".")
+        .map(cause -> " " + NodeFindings.sentence(cause))
         .orElse("");
   }
 }

@@ -44,14 +44,9 @@ public record DrainResult(
     return lacking;
   }
 
-  /** Whether every other member has acknowledged every change. */
-  public boolean replicated() {
-    return lacking().isEmpty();
-  }
-
   /** Whether no change is lost if this node stops now and never restarts. */
   public boolean complete() {
-    return requestsEnded && replicated();
+    return requestsEnded && lacking().isEmpty();
   }
 
   /** In a few words. */

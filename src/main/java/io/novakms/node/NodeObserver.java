@@ -199,9 +199,7 @@ public final class NodeObserver {
    */
   public boolean leavesWritesToOthers() {
     return !journal().takesRecords()
-        && cluster.peers().current().peers().stream()
-            .map(peer -> new PeerSnapshot(peer, cluster.health().of(peer.wallet())))
-            .anyMatch(PeerSnapshot::takesWrites);
+        && cluster().peers().stream().anyMatch(PeerSnapshot::takesWrites);
   }
 
   /**

@@ -24,8 +24,6 @@ import java.time.Clock;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** The parts of a node that hold its data: the store and its clocks, and the journal. */
@@ -94,14 +92,13 @@ final class StorageGraph {
 
   private void closeJournal(Scheduler scheduler) {
     try {
-      if (journal.isPresent()) {
-        scheduler.await(journal.get().close(), NodeShutdown.FLUSH);
+      if (journal.isPresent()
+          && !scheduler.succeedsWithin(journal.get().close(), NodeShutdown.FLUSH)) {
+        LOG.log(
+            Level.WARNING,
+            "the node stopped before its journal was closed; the next start reads it as"
+                + " after a crash");
       }
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.log(
-          Level.WARNING,
-          "the node stopped before its journal was closed; the next start reads it as"
-              + " after a crash");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -32,7 +32,6 @@ class DrainResultTest {
         result(false, 3, new Delivered(7, null), new Delivered(1, "lacks up to 3 records"));
 
     assertThat(result.complete()).isFalse();
-    assertThat(result.replicated()).isFalse();
     assertThat(result.lacking()).containsExactly(Map.entry(OTHER, "lacks up to 3 records"));
     assertThat(result)
         .hasToString(
