@@ -18,14 +18,7 @@ final class CborReader {
   /** How deep arrays and maps may nest. */
   static final int MAX_DEPTH = 8;
 
-  private static final int UNSIGNED = 0;
-  private static final int NEGATIVE = 1;
-  private static final int BYTES = 2;
-  private static final int TEXT = 3;
-  private static final int ARRAY = 4;
-  private static final int MAP = 5;
   private static final int INDEFINITE = 31;
-  private static final int NULL = 0xf6;
   private static final int BREAK = 0xff;
 
   private final ByteBuffer in;
@@ -51,18 +44,18 @@ final class CborReader {
 
   private Object value(int depth) throws AttestationException {
     int head = next();
-    if (head == NULL) {
+    if (head == Cbor.NULL) {
       return null;
     }
     int type = head >> 5;
     int info = head & 31;
     return switch (type) {
-      case UNSIGNED -> number(info);
-      case NEGATIVE -> -1 - number(info);
-      case BYTES -> string(info);
-      case TEXT -> text(string(info));
-      case ARRAY -> array(info, depth + 1);
-      case MAP -> map(info, depth + 1);
+      case Cbor.UNSIGNED -> number(info);
+      case Cbor.NEGATIVE -> -1 - number(info);
+      case Cbor.BYTES -> string(info);
+      case Cbor.TEXT -> text(string(info));
+      case Cbor.ARRAY -> array(info, depth + 1);
+      case Cbor.MAP -> map(info, depth + 1);
       default -> throw malformed("it contains a CBOR tag or an unsupported type of value");
     };
   }

@@ -1,8 +1,5 @@
 package io.novakms.attestation;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -47,39 +44,12 @@ record CoseSign1(byte[] payload, byte[] signature) {
     try {
       Signature verifier = Signature.getInstance("SHA384withECDSAinP1363Format", "SunEC");
       verifier.initVerify(key);
-      verifier.update(toBeSigned());
+      // The Sig_structure (RFC 9052, section 4.4), without external data.
+      verifier.update(Cbor.encode(List.of("Signature1", PROTECTED, new byte[0], payload)));
       return verifier.verify(signature);
     } catch (GeneralSecurityException e) {
       // The key is of another kind, or r or s is out of range.
       return false;
     }
-  }
-
-  /** The array ["Signature1", the protected header, no further data, the payload]. */
-  private byte[] toBeSigned() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(payload.length + 32);
-    out.write(0x84);
-    out.write(0x6a);
-    out.writeBytes("Signature1".getBytes(StandardCharsets.US_ASCII));
-    out.write(0x40 | PROTECTED.length);
-    out.writeBytes(PROTECTED);
-    out.write(0x40);
-    out.writeBytes(byteStringHead(payload.length));
-    out.writeBytes(payload);
-    return out.toByteArray();
-  }
-
-  /** In its shortest form, as the signer writes it. */
-  private static byte[] byteStringHead(int length) {
-    if (length < 24) {
-      return new byte[] {(byte) (0x40 | length)};
-    }
-    if (length < 0x100) {
-      return new byte[] {0x58, (byte) length};
-    }
-    if (length < 0x10000) {
-      return ByteBuffer.allocate(3).put((byte) 0x59).putShort((short) length).array();
-    }
-    return ByteBuffer.allocate(5).put((byte) 0x5a).putInt(length).array();
   }
 }

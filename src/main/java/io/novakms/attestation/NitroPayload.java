@@ -10,7 +10,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,19 +43,12 @@ record NitroPayload(Map<?, ?> fields) {
 
   /** The certificates above it in DER, the root first. */
   List<byte[]> authorities() throws AttestationException {
-    List<byte[]> authorities = new ArrayList<>();
-    if (fields.get("cabundle") instanceof List<?> bundle) {
-      for (Object certificate : bundle) {
-        if (!(certificate instanceof byte[] der)) {
-          throw wrong("cabundle");
-        }
-        authorities.add(der);
-      }
+    if (fields.get("cabundle") instanceof List<?> bundle
+        && !bundle.isEmpty()
+        && bundle.stream().allMatch(byte[].class::isInstance)) {
+      return bundle.stream().map(byte[].class::cast).toList();
     }
-    if (authorities.isEmpty()) {
-      throw wrong("cabundle");
-    }
-    return authorities;
+    throw wrong("cabundle");
   }
 
   /** What the document says, once it is known to be genuine. */
@@ -116,14 +108,11 @@ record NitroPayload(Map<?, ?> fields) {
   }
 
   private Optional<byte[]> bytes(String field) throws AttestationException {
-    Object value = fields.get(field);
-    if (value == null) {
-      return Optional.empty();
-    }
-    if (value instanceof byte[] bytes) {
-      return Optional.of(bytes);
-    }
-    throw wrong(field);
+    return switch (fields.get(field)) {
+      case null -> Optional.empty();
+      case byte[] bytes -> Optional.of(bytes);
+      default -> throw wrong(field);
+    };
   }
 
   private static AttestationException wrong(String field) {

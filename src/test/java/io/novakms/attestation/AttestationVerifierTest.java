@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.novakms.dev.capsule.AttestationAuthority;
-import io.novakms.dev.capsule.Cbor;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.Capsules;
 import io.novakms.model.Pcr;

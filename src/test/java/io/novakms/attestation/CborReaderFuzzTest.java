@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.novakms.dev.capsule.Cbor;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Edits;

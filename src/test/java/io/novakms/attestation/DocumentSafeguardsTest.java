@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.Sha256;
-import io.novakms.dev.capsule.Cbor;
 import io.novakms.model.Hex;
 import java.math.BigInteger;
 import java.security.KeyPair;

@@ -1,5 +1,6 @@
 package io.novakms.dev.capsule;
 
+import io.novakms.attestation.Cbor;
 import io.novakms.crypto.Sha256;
 import java.io.IOException;
 import java.math.BigInteger;

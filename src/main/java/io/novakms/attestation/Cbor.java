@@ -1,4 +1,4 @@
-package io.novakms.dev.capsule;
+package io.novakms.attestation;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -8,12 +8,13 @@ import java.util.Map;
 
 /** As much of CBOR (RFC 8949) as an attestation document needs. */
 public final class Cbor {
-  private static final int UNSIGNED = 0;
-  private static final int BYTES = 2;
-  private static final int TEXT = 3;
-  private static final int ARRAY = 4;
-  private static final int MAP = 5;
-  private static final int NULL = 0xf6;
+  static final int UNSIGNED = 0;
+  static final int NEGATIVE = 1;
+  static final int BYTES = 2;
+  static final int TEXT = 3;
+  static final int ARRAY = 4;
+  static final int MAP = 5;
+  static final int NULL = 0xf6;
 
   private Cbor() {}
 
