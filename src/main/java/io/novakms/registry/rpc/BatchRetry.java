@@ -37,20 +37,10 @@ public final class BatchRetry {
   /** A smaller number of calls than this goes into a request: so many were refused. */
   private int tooMany = Integer.MAX_VALUE;
 
-  BatchRetry(JsonRpc rpc, List<RetryableCall> questions, RetryDeadline patience) {
+  public BatchRetry(JsonRpc rpc, List<RetryableCall> questions, RetryDeadline patience) {
     this.rpc = rpc;
     this.questions = questions;
     this.patience = patience;
-  }
-
-  /**
-   * The answers to all {@code questions}, in their order, and how many requests they took. One that
-   * stayed without an answer has what came in place of it.
-   *
-   * @throws ChainException where the provider does not answer at all
-   */
-  public static Batch ask(JsonRpc rpc, List<RetryableCall> questions, RetryDeadline patience) {
-    return new BatchRetry(rpc, questions, patience).ask();
   }
 
   /** Returns whether the provider accepted a request and did not answer it in time. */
@@ -58,8 +48,13 @@ public final class BatchRetry {
     return hasTimedOut;
   }
 
-  /** Asks the questions of this object; see {@link #ask(JsonRpc, List, RetryDeadline)}. */
-  Batch ask() {
+  /**
+   * The answers to all questions, in their order, and how many requests they took. One that stayed
+   * without an answer has what came in place of it. To be called once.
+   *
+   * @throws ChainException where the provider does not answer at all
+   */
+  public Batch ask() {
     for (int i = 0; i < questions.size(); i++) {
       answers.add(RpcResponse.Failure.MISSING);
       open.add(i);

@@ -6,7 +6,6 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Keeps reads from going back to an older state. Behind one URL may be many nodes, and one of them
@@ -36,13 +35,10 @@ final class HeadGuard {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 
   private final HeadAge age;
-  private final Ticker ticker;
+  private final LastingCondition doubting;
 
   /** The highest head that counts; null before the first. */
   private ChainBlock highest;
-
-  /** Since when, on the ticker, each head has been a doubt; empty where the last one was none. */
-  private OptionalLong doubtingSince = OptionalLong.empty();
 
   private boolean hasGoneBack;
   private long setbacks;
@@ -56,7 +52,7 @@ final class HeadGuard {
    */
   HeadGuard(Duration maxAge, Clock clock, Ticker ticker) {
     this.age = new HeadAge(maxAge, clock, ticker);
-    this.ticker = ticker;
+    this.doubting = new LastingCondition(PATIENCE, ticker);
   }
 
   /**
@@ -70,13 +66,7 @@ final class HeadGuard {
   synchronized Optional<String> doubt(ChainBlock head) {
     age.check(head);
     Optional<String> doubt = highest == null ? Optional.empty() : compared(head);
-    if (doubt.isEmpty()) {
-      endDoubt();
-      return doubt;
-    }
-    long now = ticker.nanos();
-    doubtingSince = OptionalLong.of(doubtingSince.orElse(now));
-    if (now - doubtingSince.getAsLong() >= PATIENCE.toNanos()) {
+    if (doubting.hasLasted(doubt.isPresent())) {
       LOG.log(
           Level.WARNING,
           "{0}, and this persists: the node assumes that the chain was reset",
@@ -86,7 +76,9 @@ final class HeadGuard {
       endDoubt();
       return Optional.empty();
     }
-    if (isFarBehind(head)) {
+    if (doubt.isEmpty()) {
+      endDoubt();
+    } else if (isFarBehind(head)) {
       hasGoneBack = true;
       throw new ChainException(doubt.get());
     }
@@ -101,7 +93,6 @@ final class HeadGuard {
   private void endDoubt() {
     setbacks += hasGoneBack ? 1 : 0;
     hasGoneBack = false;
-    doubtingSince = OptionalLong.empty();
   }
 
   /** A lower block with a later timestamp belongs to a chain that was reset. */

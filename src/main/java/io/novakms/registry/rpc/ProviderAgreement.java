@@ -57,8 +57,7 @@ final class ProviderAgreement {
       position++;
       Standing standing = entry.getValue();
       if (lastMajority - standing.missingSince.orElse(lastMajority) >= PATIENCE.toNanos()) {
-        Optional<Duration> since =
-            standing.agreedAt.map(at -> Duration.ofNanos(ticker.nanos() - at));
+        Optional<Duration> since = standing.agreedAt.map(ticker::since);
         found.add(new ProviderDissent(position, entry.getKey().domain(), standing.cause, since));
       }
     }

@@ -7,6 +7,7 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
+import io.novakms.registry.rpc.LastingCondition;
 import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.tx.Submission.State;
 import io.novakms.registry.tx.TransactionProbe.Fate;

@@ -77,7 +77,7 @@ record TransactionProbe(
     calls.add(RpcCall.of("eth_maxPriorityFeePerGas"));
     sent.forEach(hash -> calls.add(RpcCall.of("eth_getTransactionReceipt", hash)));
     List<RetryableCall> questions = calls.stream().map(RetryableCall::ofNode).toList();
-    List<RpcResponse> answers = BatchRetry.ask(rpc, questions, patience).answers();
+    List<RpcResponse> answers = new BatchRetry(rpc, questions, patience).ask().answers();
     return new TransactionProbe(rpc, contract, data, answers, sent);
   }
 

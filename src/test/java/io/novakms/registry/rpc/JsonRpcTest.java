@@ -401,10 +401,11 @@ class JsonRpcTest {
     long start = System.nanoTime();
 
     Batch batch =
-        BatchRetry.ask(
-            rpc,
-            calls(2).stream().map(RetryableCall::once).toList(),
-            RetryDeadline.of(System::nanoTime, Duration.ofSeconds(30)));
+        new BatchRetry(
+                rpc,
+                calls(2).stream().map(RetryableCall::once).toList(),
+                RetryDeadline.of(System::nanoTime, Duration.ofSeconds(30)))
+            .ask();
 
     assertEchoes(batch, 2);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(1));

@@ -1,16 +1,16 @@
-package io.novakms.registry.tx;
+package io.novakms.registry.rpc;
 
 import io.novakms.model.Ticker;
 import java.time.Duration;
 import java.util.OptionalLong;
 
 /** Distinguishes a lasting condition from one that a lagging provider shows briefly. */
-final class LastingCondition {
+public final class LastingCondition {
   private final Duration duration;
   private final Ticker ticker;
   private OptionalLong since = OptionalLong.empty();
 
-  LastingCondition(Duration duration, Ticker ticker) {
+  public LastingCondition(Duration duration, Ticker ticker) {
     this.duration = duration;
     this.ticker = ticker;
   }
@@ -20,7 +20,7 @@ final class LastingCondition {
    *
    * @return true if it has held for the whole duration, after which the measurement starts again
    */
-  boolean hasLasted(boolean holds) {
+  public boolean hasLasted(boolean holds) {
     long now = ticker.nanos();
     long start = since.orElse(now);
     boolean hasLasted = holds && now - start >= duration.toNanos();
