@@ -111,9 +111,7 @@ public final class Handovers {
       AuditLog audit,
       Clock clock,
       Supplier<BigInteger> chainId) {
-    this.hybrid =
-        new HybridHandovers(
-            config.secret().requiresHybrid(), tee, signatures, config.chain(), chainId);
+    this.hybrid = new HybridHandovers(config, tee, signatures, chainId);
     this.policy = config.secret().attestation();
     this.custody = config.secret().custody();
     this.rules = new ImageRules(policy);

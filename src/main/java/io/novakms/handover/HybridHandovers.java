@@ -45,16 +45,11 @@ public final class HybridHandovers {
   /** A refused peer asks again at each tick, but is named in the log only once. */
   private final Cache<Wallet, Boolean> refused = Caches.bounded(MAX_PEERS);
 
-  HybridHandovers(
-      boolean isRequired,
-      Tee tee,
-      Eip191 signatures,
-      KmsConfig.Chain chain,
-      Supplier<BigInteger> chainId) {
-    this.isRequired = isRequired;
+  HybridHandovers(KmsConfig config, Tee tee, Eip191 signatures, Supplier<BigInteger> chainId) {
+    this.isRequired = config.secret().requiresHybrid();
     this.tee = tee;
     this.signatures = signatures;
-    this.chain = chain;
+    this.chain = config.chain();
     this.chainId = chainId;
   }
 

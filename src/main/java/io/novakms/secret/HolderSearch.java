@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
@@ -54,17 +52,12 @@ public record HolderSearch(PeerTransport transport, Scheduler scheduler, Duratio
         peers.peers().stream().map(peer -> ask(peer, holds, found, answers)).toList();
     CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
         .whenComplete((all, failure) -> found.complete(Optional.empty()));
-    Optional<Peer> holder;
     try {
-      holder = scheduler.await(found, budget);
-    } catch (TimeoutException e) {
-      holder = Optional.empty();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the search itself can't fail", e);
+      scheduler.succeedsWithin(found, budget);
+      return new Found(found.getNow(Optional.empty()), Map.copyOf(answers));
     } finally {
       calls.forEach(call -> call.cancel(true));
     }
-    return new Found(holder, Map.copyOf(answers));
   }
 
   private CompletableFuture<PeerStatus> ask(

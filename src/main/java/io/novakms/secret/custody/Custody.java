@@ -98,8 +98,8 @@ public final class Custody implements SecretListener {
     this.onRecovery = onRecovery;
     this.clock = clock;
     this.wanted = new WantedSecret(settings.fresh(), ticker);
-    this.recovery = new ShareCollection(ticker, SHARES_KEPT);
-    this.rehearsal = new ShareCollection(ticker, SHARES_KEPT);
+    this.recovery = new ShareCollection(ticker);
+    this.rehearsal = new ShareCollection(ticker);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.novakms.secret.custody;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,15 +19,13 @@ final class ShareCollection {
   private record Given(String fileDigest, SecretShare share, long at) {}
 
   private final Ticker ticker;
-  private final Duration kept;
 
   // Guarded by the lock of this object.
   private final Map<TeePublicKey, Given> byGiver = new HashMap<>();
 
-  /** An empty collection, which forgets each share when {@code kept} is over. */
-  ShareCollection(Ticker ticker, Duration kept) {
+  /** An empty collection, which forgets each share after {@link Custody#SHARES_KEPT}. */
+  ShareCollection(Ticker ticker) {
     this.ticker = ticker;
-    this.kept = kept;
   }
 
   /**
@@ -58,7 +55,7 @@ final class ShareCollection {
   /** Destroys the shares whose time is over. */
   synchronized void expire() {
     long now = ticker.nanos();
-    forget(given -> now - given.at() >= kept.toNanos());
+    forget(given -> now - given.at() >= Custody.SHARES_KEPT.toNanos());
   }
 
   /** Destroys all shares of {@code file}. */

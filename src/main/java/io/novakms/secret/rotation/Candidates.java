@@ -92,8 +92,7 @@ public final class Candidates {
 
   /** Returns the active candidate, or else the one that was cancelled last. */
   Optional<KeptCandidate> latest() {
-    List<KeptCandidate> now = kept;
-    return now.isEmpty() ? Optional.empty() : Optional.of(now.get(now.size() - 1));
+    return kept.reversed().stream().findFirst();
   }
 
   Optional<KeptCandidate> active() {

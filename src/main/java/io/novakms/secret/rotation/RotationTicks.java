@@ -19,8 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -197,12 +195,12 @@ public final class RotationTicks implements PendingRotation {
     CompletableFuture<ChainView> view = next.get();
     long end = ticker.nanos() + FOR_A_TICK.toNanos();
     while (end - ticker.nanos() > 0) {
+      // Repeated, because the running tick may have been past this step already.
       tickNow.run();
       try {
-        return scheduler.await(view, RETRY);
-      } catch (TimeoutException | ExecutionException e) {
-        // The running tick may have been past this step already.
-        continue;
+        if (scheduler.succeedsWithin(view, RETRY)) {
+          return view.getNow(null);
+        }
       } catch (InterruptedException e) {
         throw Rotations.interrupted();
       }

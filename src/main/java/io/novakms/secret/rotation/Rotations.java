@@ -167,7 +167,7 @@ public final class Rotations {
 
   private static void requireNone(List<String> problems) {
     if (!problems.isEmpty()) {
-      throw new RotationRefusedException(problems);
+      throw new RotationRefusedException(String.join("; ", problems));
     }
   }
 
