@@ -2,6 +2,7 @@ package io.novakms.dev;
 
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
+import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.WalletKey;
@@ -55,11 +56,12 @@ public final class DevCluster implements AutoCloseable {
     CapsuleServer registry = own(new CapsuleServer(options.listen(), options.portAfter(1)));
 
     TeeKeys nodeKeys = keys.instance("node");
-    Map<String, String> settings = settings(options, masterSecret, registry.url(), directory);
+    LoadedConfig loaded =
+        NodeSettings.load(settings(options, masterSecret, registry.url(), directory));
     Path work = directory.resolve("work");
     DevNode node =
-        own(new DevNode(settings, nodeKeys, options.listen(), options.port(), work, true));
-    this.warnings = node.warnings();
+        own(new DevNode(loaded.config(), nodeKeys, options.listen(), options.port(), work, true));
+    this.warnings = loaded.warnings();
     this.address = addressOf(node.url(), nodeKeys);
 
     startApps(options, keys, directory);

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -125,12 +124,10 @@ record DevDirectory(Path path, boolean isTemporary, FileChannel lock) implements
   public void close() throws IOException {
     lock.close();
     if (isTemporary) {
-      List<Path> files;
       try (Stream<Path> all = Files.walk(path)) {
-        files = all.sorted(Comparator.reverseOrder()).toList();
-      }
-      for (Path file : files) {
-        Files.delete(file);
+        for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
       }
     }
   }

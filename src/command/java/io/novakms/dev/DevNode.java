@@ -2,7 +2,6 @@ package io.novakms.dev;
 
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
-import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.node.Gate;
@@ -18,8 +17,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,7 +34,6 @@ final class DevNode implements AutoCloseable {
   private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, daemons);
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(daemons);
-  private final List<String> warnings;
   final Beans beans;
   private final EmbeddedServer server;
 
@@ -45,17 +41,15 @@ final class DevNode implements AutoCloseable {
    * Builds the node and starts listening. It does not tick yet.
    *
    * @param isDevelopment false applies the rules of a deployed node
-   * @throws ToolException if a setting is invalid
    */
   DevNode(
-      Map<String, String> settings,
+      KmsConfig settings,
       TeeKeys keys,
       ListenAddress address,
       int port,
       Path scratch,
       boolean isDevelopment)
       throws IOException {
-    LoadedConfig loaded = NodeSettings.load(settings);
     World world =
         new ServerWorld(
             Egress.DIRECT, Optional.empty(), workers, task -> daemons.newThread(task).start()) {
@@ -69,8 +63,7 @@ final class DevNode implements AutoCloseable {
             return isDevelopment;
           }
         };
-    this.warnings = loaded.warnings();
-    this.beans = new Beans(loaded.config(), world);
+    this.beans = new Beans(settings, world);
     try {
       this.server = new EmbeddedServer(beans, address, port, scratch);
     } catch (IOException | RuntimeException e) {
@@ -81,11 +74,6 @@ final class DevNode implements AutoCloseable {
 
   URI url() {
     return server.url();
-  }
-
-  /** Returns the warnings about its settings, such as unknown names. */
-  List<String> warnings() {
-    return warnings;
   }
 
   /**

@@ -37,7 +37,6 @@ class DeadCodeTest {
           "cli.setup.DevelopmentCa.issueEntry(List, Instant)",
           "dev.DevCluster.apps()",
           "dev.DevCluster.node()",
-          "dev.capsule.CapsuleAttestation.document(byte[], TeePublicKey)",
           "dev.capsule.CapsuleEmulator.auxiliaryUrl()",
           "dev.capsule.CapsuleEmulator.identity()");
 

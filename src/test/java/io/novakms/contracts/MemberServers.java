@@ -49,7 +49,8 @@ final class MemberServers implements AutoCloseable {
             EnclaveImage.named(member.get("image").asString()),
             new TeeIdentity(Wallet.parse(ProofCases.FILE.get("wallets").get(node).asString()), key),
             Clock.systemUTC());
-    LocalServer.send(exchange, 200, enclave.document(Base64.getDecoder().decode(nonce), key));
+    LocalServer.send(
+        exchange, 200, enclave.document(Base64.getDecoder().decode(nonce), key.sec1()));
   }
 
   @Override

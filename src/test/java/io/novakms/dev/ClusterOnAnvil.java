@@ -172,7 +172,12 @@ public final class ClusterOnAnvil implements AutoCloseable {
       settings.putAll(more);
       DevNode node =
           new DevNode(
-              settings, keys, ListenAddress.LOOPBACK, port, home.resolve("work"), isDevelopment);
+              NodeSettings.load(settings).config(),
+              keys,
+              ListenAddress.LOOPBACK,
+              port,
+              home.resolve("work"),
+              isDevelopment);
       running = node;
       startTicking(node);
       return this;

@@ -49,7 +49,9 @@ public final class NodeOnAnvil implements AutoCloseable {
     settings.put("MAX_CLOCK_SKEW_MS", "3600000");
     change.accept(settings);
     TeeKeys keys = TeeKeys.generate(CRYPTO);
-    this.node = new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, scratch, true);
+    this.node =
+        new DevNode(
+            NodeSettings.load(settings).config(), keys, ListenAddress.LOOPBACK, 0, scratch, true);
     this.address =
         new NodeAddress(node.url(), keys.walletKey().wallet(), keys.envelopeKeys().publicKey());
     register(chain.kmsAppId(), DevChain.FIRST_VERSION, keys);

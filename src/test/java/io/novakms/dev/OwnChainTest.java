@@ -335,7 +335,13 @@ class OwnChainTest {
     TeeKeys keys = TeeKeys.generate(CryptoProviders.available());
     Wallet wallet = keys.walletKey().wallet();
     DevNode node =
-        new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, file(wallet.address()), true);
+        new DevNode(
+            NodeSettings.load(settings).config(),
+            keys,
+            ListenAddress.LOOPBACK,
+            0,
+            file(wallet.address()),
+            true);
     nodes.add(node);
     String key = Hex.encode(keys.envelopeKeys().publicKey().spki());
     Object[] register = {

@@ -132,7 +132,7 @@ public enum Forgery {
             .encodeToString(
                 new CapsuleAttestation(
                         authority, image, new TeeIdentity(wallet, ENCLAVES_KEY), Clock.systemUTC())
-                    .document(nonce, key)));
+                    .document(nonce, key.sec1())));
   }
 
   private static String withoutKey(

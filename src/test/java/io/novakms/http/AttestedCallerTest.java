@@ -213,7 +213,7 @@ class AttestedCallerTest extends ServedApp {
       AttestationAuthority authority, EnclaveImage image, Wallet wallet, TeePublicKey key) {
     CapsuleAttestation enclave =
         new CapsuleAttestation(authority, image, new TeeIdentity(wallet, key), Clock.systemUTC());
-    return Base64.getEncoder().encodeToString(enclave.document(null, key));
+    return Base64.getEncoder().encodeToString(enclave.document(null, key.sec1()));
   }
 
   private static ObjectNode request(JsonNode policy) {

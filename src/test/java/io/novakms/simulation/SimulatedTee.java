@@ -79,7 +79,7 @@ final class SimulatedTee implements Tee {
 
   @Override
   public Optional<byte[]> attest(byte[] nonce, TeePublicKey key) {
-    return attestation.map(enclave -> enclave.document(nonce, key));
+    return attestation.map(enclave -> enclave.document(nonce, key.sec1()));
   }
 
   @Override

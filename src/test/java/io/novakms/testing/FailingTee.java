@@ -26,7 +26,8 @@ public final class FailingTee extends ForwardingTee {
   @Override
   public Optional<byte[]> attest(byte[] nonce, TeePublicKey publicKey) {
     require(!failsToSign);
-    return Optional.ofNullable(attestation).map(enclave -> enclave.document(nonce, publicKey));
+    return Optional.ofNullable(attestation)
+        .map(enclave -> enclave.document(nonce, publicKey.sec1()));
   }
 
   @Override

@@ -35,6 +35,6 @@ public final class TestEnclave extends ForwardingTee {
     if (fails) {
       throw new TeeException("the TEE gives no document", null);
     }
-    return Optional.of(attestation.document(nonce, key));
+    return Optional.of(attestation.document(nonce, key.sec1()));
   }
 }

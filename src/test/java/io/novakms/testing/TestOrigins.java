@@ -30,7 +30,7 @@ public final class TestOrigins {
     CapsuleIdentity enclave = Capsules.newIdentity();
     byte[] document =
         new CapsuleAttestation(authority, image, enclave.identity(), clock)
-            .document(statement.hash().bytes(), enclave.identity().publicKey());
+            .document(statement.hash().bytes(), enclave.identity().publicKey().sec1());
     return new OriginRecord(
         statement,
         new Eip191(CRYPTO).sign(enclave.keys(CRYPTO).walletKey(), statement.text()),

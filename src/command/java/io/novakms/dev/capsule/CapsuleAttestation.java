@@ -23,11 +23,6 @@ public record CapsuleAttestation(
     AttestationAuthority authority, EnclaveImage image, TeeIdentity identity, Clock clock) {
   private static final int FIELDS = 3;
 
-  /** What {@code Tee.attest} gives in this enclave. */
-  public byte[] document(byte[] nonce, TeePublicKey key) {
-    return document(nonce, key.sec1(), userData(MissingNode.getInstance()));
-  }
-
   /**
    * Answers {@code POST /v1/attestation}. The runtime's parser (serde, in {@code capsule_api.rs})
    * also accepts the three fields as an array, without their names.
@@ -43,9 +38,9 @@ public record CapsuleAttestation(
         userData(request.path("user_data")));
   }
 
-  /** Returns the document for {@code include_attestation}, which names the signing key in DER. */
-  byte[] ofSignature(byte[] hash, byte[] walletKey) {
-    return document(hash, walletKey, userData(MissingNode.getInstance()));
+  /** Returns a document that names {@code key} as it is given, and has no caller's user data. */
+  public byte[] document(byte[] nonce, byte[] key) {
+    return document(nonce, key, userData(MissingNode.getInstance()));
   }
 
   private byte[] document(byte[] nonce, byte[] key, byte[] userData) {
@@ -71,9 +66,7 @@ public record CapsuleAttestation(
   }
 
   private byte[] userData(JsonNode asked) {
-    if (!isAbsent(asked) && !asked.isObject()) {
-      throw new IllegalArgumentException("user_data must be an object");
-    }
+    require(isAbsent(asked) || asked.isObject(), "user_data must be an object");
     ObjectNode userData = asked.isObject() ? asked.asObject().deepCopy() : object();
     userData.put("eth_addr", identity.wallet().address());
     return userData.toString().getBytes(StandardCharsets.UTF_8);
@@ -86,9 +79,8 @@ public record CapsuleAttestation(
     require(nonce.isString(), "nonce must be Base64");
     byte[] bytes = Base64.getDecoder().decode(nonce.stringValue(null));
     // Unlike the JDK's decoder, the runtime's requires the padding.
-    if (!Base64.getEncoder().encodeToString(bytes).equals(nonce.stringValue(null))) {
-      throw new IllegalArgumentException("nonce must be Base64 with padding");
-    }
+    boolean isPadded = Base64.getEncoder().encodeToString(bytes).equals(nonce.stringValue(null));
+    require(isPadded, "nonce must be Base64 with padding");
     return bytes;
   }
 

@@ -8,6 +8,7 @@ import static io.novakms.dev.capsule.CapsuleJson.utf8;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.config.Pem;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.PublicKey;
-import java.security.SecureRandom;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -45,7 +45,6 @@ final class CapsuleEnvelopes {
 
   private final KeyPair own;
   private final TeePublicKey ownPublic;
-  private final SecureRandom random = new SecureRandom();
   private final Cache<TeePublicKey, byte[]> agreed =
       Caffeine.newBuilder().maximumSize(1_000).build();
   private final Cache<String, Boolean> decrypted =
@@ -65,8 +64,7 @@ final class CapsuleEnvelopes {
 
   /** Answers {@code POST /v1/encryption/encrypt}. */
   ObjectNode encrypt(JsonNode request) throws GeneralSecurityException {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
+    byte[] nonce = CryptoProviders.available().randomBytes(NONCE_BYTES);
     byte[] plaintext = utf8(text(request, "plaintext"));
     Cipher cipher = cipher(Cipher.ENCRYPT_MODE, client(request), nonce);
     return object()

@@ -2,6 +2,7 @@ package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.number;
 import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 
 import io.novakms.caller.CallException;
@@ -103,10 +104,8 @@ final class CapsuleKms {
 
   private Response derive(JsonNode request) {
     String path = filled(request, "path");
-    if (path.strip().startsWith(RESERVED_PATHS)) {
-      throw new IllegalArgumentException(
-          "KMS derive path is reserved and cannot be requested by app");
-    }
+    boolean isReserved = path.strip().startsWith(RESERVED_PATHS);
+    require(!isReserved, "KMS derive path is reserved and cannot be requested by app");
     ObjectNode body =
         object()
             .put("path", path)
@@ -182,11 +181,9 @@ final class CapsuleKms {
 
   private static String filled(JsonNode request, String field) {
     String text = text(request, field);
-    if (text.isBlank()) {
-      // Clients recognize a refusal by these words.
-      String subject = field.equals("path") ? "KMS derive " : "KMS KV ";
-      throw new IllegalArgumentException(subject + field + " cannot be empty");
-    }
+    // Clients recognize a refusal by these words.
+    String subject = field.equals("path") ? "KMS derive " : "KMS KV ";
+    require(!text.isBlank(), subject + field + " cannot be empty");
     return text;
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.number;
 import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 import static io.novakms.dev.capsule.CapsuleJson.utf8;
 
@@ -32,7 +33,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class CapsuleStorage {
   private static final int OK = 200;
-  private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
   private static final String CONTENT_TYPE = "content_type";
   private static final String TOKEN = "continuation_token";
@@ -75,13 +75,11 @@ final class CapsuleStorage {
   }
 
   private synchronized Response respond(Operation operation, byte[] body) {
-    if (directory == null) {
-      return Response.text(BAD_REQUEST, "S3 storage not configured");
-    }
+    require(directory != null, "S3 storage not configured");
     try {
       return operation.apply(CapsuleServer.parse(body));
     } catch (IOException e) {
-      return Response.text(BAD_REQUEST, "S3 error: " + e);
+      throw new IllegalArgumentException("S3 error: " + e, e);
     }
   }
 
@@ -136,17 +134,15 @@ final class CapsuleStorage {
 
   private static String key(JsonNode request) {
     String key = relative(text(request, "key"));
-    if (utf8(key).length > MAX_KEY_BYTES) {
-      throw new IllegalArgumentException("S3 error: a key has at most " + MAX_KEY_BYTES + " bytes");
-    }
+    require(
+        utf8(key).length <= MAX_KEY_BYTES,
+        "S3 error: a key has at most " + MAX_KEY_BYTES + " bytes");
     return key;
   }
 
   private static String relative(String key) {
-    if (key.contains("..") || key.startsWith("/")) {
-      throw new IllegalArgumentException(
-          "Invalid key: path traversal or absolute path not allowed");
-    }
+    boolean escapes = key.contains("..") || key.startsWith("/");
+    require(!escapes, "Invalid key: path traversal or absolute path not allowed");
     return key;
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.object;
+import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 
 import io.novakms.crypto.CryptoProviders;
@@ -25,14 +26,13 @@ import tools.jackson.databind.node.ObjectNode;
  * recovery id of a signature is found with the node's library: web3j takes ten times as long for
  * it.
  */
-final class CapsuleWallet {
+record CapsuleWallet(Credentials wallet) {
   private static final int NUMBER_BYTES = 32;
 
   /** The DER of a SubjectPublicKeyInfo on secp256k1, up to its point. */
   private static final String SPKI_HEADER = "3056301006072a8648ce3d020106052b8104000a034200";
 
-  private final Credentials wallet;
-  private final Eip191 recovery = new Eip191(CryptoProviders.available());
+  private static final Eip191 RECOVERY = new Eip191(CryptoProviders.available());
 
   /**
    * A signature.
@@ -43,10 +43,6 @@ final class CapsuleWallet {
    */
   record Signed(ObjectNode response, String hash, boolean wantsAttestation) {}
 
-  CapsuleWallet(Credentials wallet) {
-    this.wallet = wallet;
-  }
-
   /** Answers {@code GET /v1/eth/address}. */
   ObjectNode address() {
     return answer().put("public_key", "0x" + point());
@@ -55,9 +51,7 @@ final class CapsuleWallet {
   /** Signs the {@code message} of a request by EIP-191. */
   Signed sign(JsonNode request) {
     String message = text(request, "message");
-    if (message.isEmpty()) {
-      throw new IllegalArgumentException("Message cannot be empty");
-    }
+    require(!message.isEmpty(), "Message cannot be empty");
     byte[] hash = Sign.getEthereumMessageHash(message.getBytes(StandardCharsets.UTF_8));
     return new Signed(
         answer().put("signature", signature(hash).hex()),
@@ -85,7 +79,7 @@ final class CapsuleWallet {
       return signed.response().putNull("attestation");
     }
     byte[] document =
-        attestation.ofSignature(Hex.decode(signed.hash()), Hex.decode(SPKI_HEADER + point()));
+        attestation.document(Hex.decode(signed.hash()), Hex.decode(SPKI_HEADER + point()));
     return signed.response().put("attestation", Base64.getEncoder().encodeToString(document));
   }
 
@@ -107,15 +101,13 @@ final class CapsuleWallet {
             .put(Numeric.toBytesPadded(signature.s, NUMBER_BYTES))
             .array();
     WalletSignature even = new WalletSignature(rs, 0);
-    boolean isEven = recovery.recover(hash, even).address().equals(wallet.getAddress());
+    boolean isEven = RECOVERY.recover(hash, even).address().equals(wallet.getAddress());
     return isEven ? even : new WalletSignature(rs, 1);
   }
 
   private static boolean wantsAttestation(JsonNode request) {
     JsonNode flag = request.path("include_attestation");
-    if (!flag.isMissingNode() && !flag.isBoolean()) {
-      throw new IllegalArgumentException("include_attestation must be true or false");
-    }
+    require(flag.isMissingNode() || flag.isBoolean(), "include_attestation must be true or false");
     return flag.asBoolean(false);
   }
 }

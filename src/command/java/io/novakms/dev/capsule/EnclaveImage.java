@@ -1,12 +1,11 @@
 package io.novakms.dev.capsule;
 
 import io.novakms.attestation.Attestation;
+import io.novakms.crypto.MessageDigests;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -54,11 +53,6 @@ public record EnclaveImage(Pcr pcr0, Pcr pcr1, Pcr pcr2, Pcr pcr8) {
   }
 
   private static Pcr hash(String text) {
-    try {
-      return Pcr.of(
-          MessageDigest.getInstance("SHA-384").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-384", e);
-    }
+    return Pcr.of(MessageDigests.sha384(text.getBytes(StandardCharsets.UTF_8)));
   }
 }
