@@ -18,10 +18,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Budget(String name, BigInteger max, Duration window) {
   static final String CHARGE = "charge";
-  static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
 
   private static final int MAX_BUDGETS = 8;
-  private static final BigInteger MIN_SECONDS = BigInteger.valueOf(60);
+  private static final int MIN_SECONDS = 60;
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
 
   /** Parses a policy's {@code budgets}, and returns them sorted by name. */
@@ -39,12 +38,8 @@ public record Budget(String name, BigInteger max, Duration window) {
   private static Budget parse(String path, String name, JsonNode json) {
     requireName(path, name);
     StrictFields fields = new StrictFields(path, json).only(List.of("max", "seconds"));
-    BigInteger seconds = PolicyValues.integer(fields, "seconds");
-    if (seconds.compareTo(MIN_SECONDS) < 0 || seconds.compareTo(MAX_SECONDS) > 0) {
-      throw refused(
-          fields.path("seconds"),
-          "must be from " + MIN_SECONDS + " to " + MAX_SECONDS + ", which is 366 days");
-    }
+    BigInteger seconds =
+        PolicyValues.seconds(fields.path("seconds"), fields.get("seconds"), MIN_SECONDS);
     return new Budget(
         name, PolicyValues.positive(fields, "max"), Duration.ofSeconds(seconds.longValue()));
   }

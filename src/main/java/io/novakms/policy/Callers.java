@@ -36,14 +36,10 @@ public record Callers(
       throw refused(path, "must not be empty: add a condition, or omit it");
     }
     return new Callers(
-        integer(fields, MIN_VERSION),
-        integer(fields, MIN_AGE),
+        PolicyValues.optionalInteger(fields, MIN_VERSION, PolicyValues.WORD_BITS),
+        PolicyValues.optionalInteger(fields, MIN_AGE, PolicyValues.WORD_BITS),
         PolicyValues.hexSet(fields, MEASUREMENTS, PolicyValues.WORD_BYTES),
         fields.optional(ATTESTED, Attested::parse));
-  }
-
-  private static Optional<BigInteger> integer(StrictFields fields, String name) {
-    return fields.has(name) ? Optional.of(PolicyValues.integer(fields, name)) : Optional.empty();
   }
 
   ObjectNode json() {

@@ -19,16 +19,6 @@ public sealed interface Constraint {
     public void check(String field, SignedValue value, Match match) {
       match.pass();
     }
-
-    @Override
-    public ObjectNode json() {
-      return PolicyValues.object();
-    }
-
-    @Override
-    public boolean needsDecoding() {
-      return false;
-    }
   }
 
   /** Accepts the listed values. */
@@ -51,16 +41,6 @@ public sealed interface Constraint {
       BigInteger word = value.word();
       return values.stream()
           .anyMatch(one -> word.equals(one instanceof AbiValue.Word w ? w.word() : match.self()));
-    }
-
-    @Override
-    public ObjectNode json() {
-      return PolicyValues.object().set("one_of", PolicyValues.array(values, AbiValue::json));
-    }
-
-    @Override
-    public boolean needsDecoding() {
-      return !values.stream().allMatch(AbiValue.Word.class::isInstance);
     }
   }
 
@@ -86,48 +66,25 @@ public sealed interface Constraint {
       match.charge(charge, number);
     }
 
-    @Override
-    public void checkAmong(
-        String field, List<? extends SignedValue> values, int index, Match match) {
-      check(field, values.get(index), match);
-      if (minRatio.isPresent()) {
-        BigInteger lowest = minRatio.get().lowest(values.get(minRatio.get().of()).word());
-        match.atLeast(field, values.get(index).word(), lowest, "the value is below 'min_ratio'");
-      }
-    }
-
-    @Override
-    public ObjectNode json() {
-      ObjectNode json = PolicyValues.object();
+    private void writeTo(ObjectNode json) {
       min.ifPresent(low -> json.put("min", low.toString()));
       max.ifPresent(top -> json.put("max", top.toString()));
       maxSecondsAhead.ifPresent(seconds -> json.put("max_seconds_ahead", seconds.toString()));
       minRatio.ifPresent(ratio -> json.set("min_ratio", ratio.json()));
-      return PolicyValues.putAll(json, Budget.CHARGE, charge);
-    }
-
-    @Override
-    public boolean needsDecoding() {
-      return min.isPresent()
-          || !charge.isEmpty()
-          || maxSecondsAhead.isPresent()
-          || minRatio.isPresent();
+      PolicyValues.putAll(json, Budget.CHARGE, charge);
     }
   }
 
   /** Accepts a {@code bytes32} whose first and last 16 bytes satisfy the two constraints. */
   record Halves(List<Constraint> children) implements Constraint {
-    @Override
-    public void check(String field, SignedValue value, Match match) {
-      List<HalfWord> halves = HalfWord.of(value.word());
-      for (int i = 0; i < halves.size(); i++) {
-        children.get(i).check(field + ".halves[" + i + "]", halves.get(i), match);
-      }
-    }
+    private static final BigInteger MODULUS = BigInteger.TWO.pow(128);
 
     @Override
-    public ObjectNode json() {
-      return PolicyValues.object().set("halves", PolicyValues.array(children, Constraint::json));
+    public void check(String field, SignedValue value, Match match) {
+      BigInteger[] halves = value.word().divideAndRemainder(MODULUS);
+      for (int i = 0; i < halves.length; i++) {
+        children.get(i).check(field + ".halves[" + i + "]", SignedValue.of(halves[i]), match);
+      }
     }
   }
 
@@ -154,16 +111,11 @@ public sealed interface Constraint {
       }
     }
 
-    @Override
-    public ObjectNode json() {
-      ObjectNode fields = PolicyValues.object();
-      members.forEach(member -> fields.set(member.name(), member.constraint().json()));
-      return PolicyValues.object().set("fields", fields);
-    }
-
-    @Override
-    public List<Constraint> children() {
-      return members.stream().map(Member::constraint).toList();
+    /** Adds the normal form to {@code json}, unless there are no members. */
+    void writeTo(ObjectNode json) {
+      for (Member member : members) {
+        json.withObjectProperty("fields").set(member.name(), member.constraint().json());
+      }
     }
   }
 
@@ -177,11 +129,6 @@ public sealed interface Constraint {
         children.get(i).checkAmong(field + ".items[" + i + "]", parts, i, match);
       }
     }
-
-    @Override
-    public ObjectNode json() {
-      return PolicyValues.object().set("items", PolicyValues.array(children, Constraint::json));
-    }
   }
 
   /** Accepts an array whose elements all satisfy {@code element}. */
@@ -194,16 +141,6 @@ public sealed interface Constraint {
         element.check(each, parts.get(i), match);
       }
     }
-
-    @Override
-    public ObjectNode json() {
-      return PolicyValues.object().set("each", element.json());
-    }
-
-    @Override
-    public List<Constraint> children() {
-      return List.of(element);
-    }
   }
 
   /** Accepts bytes that are canonical call data of {@code call}. */
@@ -211,18 +148,6 @@ public sealed interface Constraint {
     @Override
     public void check(String field, SignedValue value, Match match) {
       call.checkDecoded(field + ".call.", value.content(), match);
-    }
-
-    @Override
-    public ObjectNode json() {
-      ObjectNode json = PolicyValues.object();
-      call.writeTo(json.putObject("call"));
-      return json;
-    }
-
-    @Override
-    public List<Constraint> children() {
-      return call.arguments();
     }
   }
 
@@ -238,14 +163,37 @@ public sealed interface Constraint {
   default void checkAmong(
       String field, List<? extends SignedValue> values, int index, Match match) {
     check(field, values.get(index), match);
+    if (this instanceof Range range && range.minRatio().isPresent()) {
+      MinRatio ratio = range.minRatio().get();
+      BigInteger lowest = ratio.lowest(values.get(ratio.of()).word());
+      match.atLeast(field, values.get(index).word(), lowest, "the value is below 'min_ratio'");
+    }
   }
 
   /** Returns the normal form. */
-  ObjectNode json();
+  default ObjectNode json() {
+    ObjectNode json = PolicyValues.object();
+    switch (this) {
+      case Any _ -> {}
+      case OneOf oneOf -> json.set("one_of", PolicyValues.array(oneOf.values(), AbiValue::json));
+      case Range range -> range.writeTo(json);
+      case Halves _ -> json.set("halves", PolicyValues.array(children(), Constraint::json));
+      case Fields fields -> fields.writeTo(json);
+      case Items _ -> json.set("items", PolicyValues.array(children(), Constraint::json));
+      case Each each -> json.set("each", each.element().json());
+      case Call nested -> nested.call().writeTo(json.putObject("call"));
+    }
+    return json;
+  }
 
   /** Returns the constraints on the value's parts. */
   default List<Constraint> children() {
-    return List.of();
+    return switch (this) {
+      case Fields fields -> fields.members().stream().map(Fields.Member::constraint).toList();
+      case Each each -> List.of(each.element());
+      case Call nested -> nested.call().arguments();
+      default -> List.of();
+    };
   }
 
   /**
@@ -253,7 +201,16 @@ public sealed interface Constraint {
    * only a head word, and must keep accepting what they accepted.
    */
   default boolean needsDecoding() {
-    return true;
+    return switch (this) {
+      case Any _ -> false;
+      case OneOf oneOf -> !oneOf.values().stream().allMatch(AbiValue.Word.class::isInstance);
+      case Range range ->
+          range.min().isPresent()
+              || !range.charge().isEmpty()
+              || range.maxSecondsAhead().isPresent()
+              || range.minRatio().isPresent();
+      default -> true;
+    };
   }
 
   /** Returns the names of the budgets that this constraint or a nested one charges. */

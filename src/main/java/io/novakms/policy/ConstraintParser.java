@@ -178,8 +178,8 @@ final class ConstraintParser {
     String first = OF_RANGE.stream().filter(given::has).findFirst().orElseThrow();
     require(type.is(Atom.Kind.UINT), given.path(first), "uintN types");
     int bits = Byte.SIZE * ((Atom) type).bytes();
-    Optional<BigInteger> min = bound(given, "min", bits);
-    Optional<BigInteger> max = bound(given, "max", bits);
+    Optional<BigInteger> min = PolicyValues.optionalInteger(given, "min", bits);
+    Optional<BigInteger> max = PolicyValues.optionalInteger(given, "max", bits);
     if (min.isPresent() && max.isPresent() && min.get().compareTo(max.get()) > 0) {
       throw refused(path, "must not have a 'min' that exceeds its 'max'");
     }
@@ -187,21 +187,9 @@ final class ConstraintParser {
         given.optional(
             "min_ratio",
             (at, json) -> MinRatio.parse(at, json, siblings.types(), siblings.index()));
-    return new Constraint.Range(min, max, secondsAhead(given), ratio, Budget.parseCharge(given));
-  }
-
-  private static Optional<BigInteger> secondsAhead(StrictFields given) {
-    String name = "max_seconds_ahead";
-    Optional<BigInteger> seconds = bound(given, name, PolicyValues.WORD_BITS);
-    if (seconds.filter(n -> n.signum() == 0 || n.compareTo(Budget.MAX_SECONDS) > 0).isPresent()) {
-      throw refused(
-          given.path(name), "must be from 1 to " + Budget.MAX_SECONDS + ", which is 366 days");
-    }
-    return seconds;
-  }
-
-  private static Optional<BigInteger> bound(StrictFields given, String name, int bits) {
-    return given.optional(name, (at, value) -> PolicyValues.integer(at, value, bits));
+    Optional<BigInteger> ahead =
+        given.optional("max_seconds_ahead", (at, json) -> PolicyValues.seconds(at, json, 1));
+    return new Constraint.Range(min, max, ahead, ratio, Budget.parseCharge(given));
   }
 
   private static void require(boolean applies, String path, String types) {

@@ -26,11 +26,6 @@ public record MessageRule(String path, String prefix) implements Rule {
   }
 
   @Override
-  public boolean appliesTo(Signable signable) {
-    return signable instanceof Signable.Message;
-  }
-
-  @Override
   public void check(Signable signable, Instant blockTime, Match match) {
     byte[] bytes = ((Signable.Message) signable).bytes();
     // Safe and ERC-4337 accounts accept a signed 32-byte message as approval of any action.

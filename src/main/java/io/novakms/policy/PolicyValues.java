@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -34,6 +35,7 @@ final class PolicyValues {
   /** JSON numbers with more bits lose digits in languages that parse them as doubles. */
   private static final int SAFE_NUMBER_BITS = 53;
 
+  private static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
   private static final Pattern DECIMAL = Pattern.compile("(?=[0-9])0*+([0-9]{0,78})");
   private static final Pattern HEX_NUMBER = Pattern.compile("0x(?=.)0*+([0-9a-fA-F]{0,64})");
   private static final Pattern HEX = Pattern.compile("0x[0-9a-fA-F]*+");
@@ -52,6 +54,19 @@ final class PolicyValues {
       throw refused(fields.path(name), "must be at least 1");
     }
     return number;
+  }
+
+  /** Reads a number of seconds, from {@code min} to 366 days. */
+  static BigInteger seconds(String path, JsonNode value, int min) {
+    BigInteger seconds = integer(path, value, WORD_BITS);
+    if (seconds.compareTo(BigInteger.valueOf(min)) < 0 || seconds.compareTo(MAX_SECONDS) > 0) {
+      throw refused(path, "must be from " + min + " to " + MAX_SECONDS + ", which is 366 days");
+    }
+    return seconds;
+  }
+
+  static Optional<BigInteger> optionalInteger(StrictFields fields, String name, int bits) {
+    return fields.optional(name, (path, value) -> integer(path, value, bits));
   }
 
   /** Reads an unsigned integer of at most {@code bits} bits. */

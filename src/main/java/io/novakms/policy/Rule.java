@@ -4,6 +4,7 @@ import static io.novakms.signing.StrictFields.refused;
 
 import io.novakms.signing.Signable;
 import io.novakms.signing.StrictFields;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,11 @@ public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule
   /** Returns the rule's position in the policy as the caller wrote it, for messages. */
   String path();
 
+  /** Returns the chain of a transaction or of typed data; 0 for a message. */
+  default BigInteger chainId() {
+    return BigInteger.ZERO;
+  }
+
   /** Returns the normal form. */
   ObjectNode json();
 
@@ -22,7 +28,13 @@ public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule
   Set<String> budgets();
 
   /** Returns whether this rule is about the kind of {@code signable}. */
-  boolean appliesTo(Signable signable);
+  default boolean appliesTo(Signable signable) {
+    return switch (this) {
+      case TransactionRule _ -> signable.kind() == Signable.Kind.TRANSACTION;
+      case TypedDataRule _ -> signable.kind() == Signable.Kind.TYPED_DATA;
+      case MessageRule _ -> signable.kind() == Signable.Kind.MESSAGE;
+    };
+  }
 
   /** Records in {@code match} whether this rule allows a signable that it applies to. */
   void check(Signable signable, Instant blockTime, Match match);

@@ -116,11 +116,6 @@ public record TransactionRule(
   }
 
   @Override
-  public boolean appliesTo(Signable signable) {
-    return signable instanceof EthereumTransaction;
-  }
-
-  @Override
   public void check(Signable signable, Instant blockTime, Match match) {
     EthereumTransaction tx = (EthereumTransaction) signable;
     boolean isRecipient = tx.to().filter(one -> isAnyContract() || to.contains(one)).isPresent();

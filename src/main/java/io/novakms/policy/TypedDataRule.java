@@ -53,20 +53,13 @@ public record TypedDataRule(
             .put("chain_id", chainId.toString())
             .put("verifying_contract", verifyingContract.address())
             .put("type", type.text());
-    if (!fields.members().isEmpty()) {
-      rule.setAll(fields.json());
-    }
+    fields.writeTo(rule);
     return PolicyValues.object().set("typed_data", rule);
   }
 
   @Override
   public Set<String> budgets() {
     return fields.budgets().collect(Collectors.toSet());
-  }
-
-  @Override
-  public boolean appliesTo(Signable signable) {
-    return signable instanceof TypedData;
   }
 
   @Override

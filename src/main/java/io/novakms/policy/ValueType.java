@@ -13,7 +13,9 @@ public sealed interface ValueType {
   long MAX_WORDS = 1L << 30;
 
   /** Returns whether the ABI encodes a value behind an offset instead of in place. */
-  boolean isDynamic();
+  default boolean isDynamic() {
+    return false;
+  }
 
   /** Returns the number of words that a value takes in the head of an ABI encoding. */
   default long headWords() {
@@ -193,11 +195,6 @@ public sealed interface ValueType {
       return new Array(
           of(type.substring(0, bracket)),
           length.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(length)));
-    }
-
-    @Override
-    public boolean isDynamic() {
-      return false;
     }
   }
 

@@ -12,6 +12,7 @@ import org.web3j.rlp.RlpEncoder;
 import org.web3j.rlp.RlpList;
 import org.web3j.rlp.RlpString;
 import org.web3j.rlp.RlpType;
+import org.web3j.utils.Numeric;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -47,11 +48,6 @@ public record Authorization(BigInteger chainId, Wallet address, BigInteger nonce
   }
 
   @Override
-  public Kind kind() {
-    return Kind.AUTHORIZATION;
-  }
-
-  @Override
   public byte[] input() {
     return Keccak.hash(MAGIC, RlpEncoder.encode(encodedWith()));
   }
@@ -65,12 +61,12 @@ public record Authorization(BigInteger chainId, Wallet address, BigInteger nonce
     SignatureParts parts = SignatureParts.of(signature);
     return JsonNodeFactory.instance
         .objectNode()
-        .put("chainId", quantity(chainId))
+        .put("chainId", Numeric.encodeQuantity(chainId))
         .put("address", address.address())
-        .put("nonce", quantity(nonce))
-        .put("yParity", quantity(parts.yParity()))
-        .put("r", quantity(parts.r()))
-        .put("s", quantity(parts.s()));
+        .put("nonce", Numeric.encodeQuantity(nonce))
+        .put("yParity", Numeric.encodeQuantity(parts.yParity()))
+        .put("r", Numeric.encodeQuantity(parts.r()))
+        .put("s", Numeric.encodeQuantity(parts.s()));
   }
 
   private RlpList encodedWith(BigInteger... signature) {
@@ -101,9 +97,5 @@ public record Authorization(BigInteger chainId, Wallet address, BigInteger nonce
       throw refused(fields.path("v"), "must be 0, 1, 27 or 28, and agree with 'yParity'");
     }
     return parity;
-  }
-
-  private static String quantity(BigInteger number) {
-    return "0x" + number.toString(16);
   }
 }

@@ -113,11 +113,6 @@ public final class EthereumTransaction implements Signable {
   }
 
   @Override
-  public Kind kind() {
-    return Kind.TRANSACTION;
-  }
-
-  @Override
   public byte[] input() {
     return signingHash();
   }

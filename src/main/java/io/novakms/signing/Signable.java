@@ -38,21 +38,11 @@ public sealed interface Signable
 
   /** A message, with the bytes that the caller sent. */
   @SuppressWarnings("ArrayRecordComponent")
-  record Message(byte[] bytes, byte[] input) implements Signable {
-    @Override
-    public Kind kind() {
-      return Kind.MESSAGE;
-    }
-  }
+  record Message(byte[] bytes, byte[] input) implements Signable {}
 
   /** A hash that the caller computed, whose meaning the node can't know. */
   @SuppressWarnings("ArrayRecordComponent")
   record Digest(byte[] input) implements Signable {
-    @Override
-    public Kind kind() {
-      return Kind.DIGEST;
-    }
-
     @Override
     public byte[] signWith(SigningKey key) {
       return key.signDigest(input);
@@ -60,7 +50,15 @@ public sealed interface Signable
   }
 
   /** Returns what this is. */
-  Kind kind();
+  default Kind kind() {
+    return switch (this) {
+      case Message _ -> Kind.MESSAGE;
+      case Digest _ -> Kind.DIGEST;
+      case TypedData _ -> Kind.TYPED_DATA;
+      case EthereumTransaction _ -> Kind.TRANSACTION;
+      case Authorization _ -> Kind.AUTHORIZATION;
+    };
+  }
 
   /** Returns what the algorithm signs: a digest, or a whole message for Ed25519 and ML-DSA. */
   byte[] input();

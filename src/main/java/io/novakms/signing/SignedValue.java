@@ -8,6 +8,11 @@ import java.util.List;
  * type, and calls only the method that applies to it.
  */
 public interface SignedValue {
+  /** Returns the value that is encoded as {@code word}. */
+  static SignedValue of(BigInteger word) {
+    return TypedValue.ofNumber(word);
+  }
+
   /** Returns the 32 bytes that encode a number, address, boolean or {@code bytesN}, unsigned. */
   BigInteger word();
 

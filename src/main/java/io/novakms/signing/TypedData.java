@@ -7,11 +7,9 @@ import io.novakms.model.KmsException;
 import io.novakms.signing.StructTypes.Member;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import org.bouncycastle.util.BigIntegers;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -20,7 +18,6 @@ import tools.jackson.databind.JsonNode;
  */
 public final class TypedData implements Signable {
   private static final String PATH = "typed_data";
-  private static final int WORD_BYTES = 32;
   private static final byte[] PREFIX = {0x19, 0x01};
 
   /** As many words are hashed at most; each takes far more memory than its text may have. */
@@ -29,6 +26,7 @@ public final class TypedData implements Signable {
   private final LongConsumer hashed;
   private final StructTypes types;
   private final String encodedType;
+  private final List<String> domainMembers;
   private final TypedValue domain;
   private final TypedValue message;
   private final byte[] digest;
@@ -43,8 +41,8 @@ public final class TypedData implements Signable {
       throw refused(fields.path("primaryType"), "must name one of 'types' other than EIP712Domain");
     }
     // A misspelled domain member would silently widen the signature, so it is not ignored.
-    new StrictFields(fields.path("domain"), given)
-        .only(types.members(StructTypes.DOMAIN).stream().map(Member::name).toList());
+    this.domainMembers = types.members(StructTypes.DOMAIN).stream().map(Member::name).toList();
+    new StrictFields(fields.path("domain"), given).only(domainMembers);
     this.domain = struct(fields.path("domain"), StructTypes.DOMAIN, given);
     this.message = struct(fields.path("message"), primaryType, fields.get("message"));
     this.encodedType = types.encoded(primaryType);
@@ -70,11 +68,6 @@ public final class TypedData implements Signable {
   }
 
   @Override
-  public Kind kind() {
-    return Kind.TYPED_DATA;
-  }
-
-  @Override
   public byte[] input() {
     return digest.clone();
   }
@@ -86,13 +79,8 @@ public final class TypedData implements Signable {
 
   /** Returns the 32 bytes that are signed for a member of the domain, if it has that member. */
   public Optional<BigInteger> domainWord(String name) {
-    List<Member> members = types.members(StructTypes.DOMAIN);
-    for (int i = 0; i < members.size(); i++) {
-      if (members.get(i).name().equals(name)) {
-        return Optional.of(domain.parts().get(i).word());
-      }
-    }
-    return Optional.empty();
+    int index = domainMembers.indexOf(name);
+    return index < 0 ? Optional.empty() : Optional.of(domain.parts().get(index).word());
   }
 
   /** Returns the message, which is a struct of the primary type. */
@@ -143,8 +131,9 @@ public final class TypedData implements Signable {
     return switch (type) {
       case "string" -> TypedValue.ofContent(Values.text(path, value));
       case "bytes" -> TypedValue.ofContent(Values.bytes(path, Values.prefixed(path, value)));
-      case "address" -> word(new BigInteger(1, Values.address(path, value).bytes()));
-      case "bool" -> word(value.booleanValue(false) ? BigInteger.ONE : BigInteger.ZERO);
+      case "address" -> TypedValue.ofNumber(new BigInteger(1, Values.address(path, value).bytes()));
+      case "bool" ->
+          TypedValue.ofNumber(value.booleanValue(false) ? BigInteger.ONE : BigInteger.ZERO);
       default -> sized(path, type, value);
     };
   }
@@ -154,17 +143,11 @@ public final class TypedData implements Signable {
     int size = Integer.parseInt(type.replaceAll("[a-z]", ""));
     if (type.startsWith("bytes")) {
       // Hex without 0x is too long to be meant as text here, and release 1.0.0 signed it correctly.
-      return TypedValue.ofWord(Arrays.copyOf(Values.bytes(path, value, size), WORD_BYTES));
+      return TypedValue.ofWord(Values.bytes(path, value, size));
     }
     boolean isSigned = type.startsWith("int");
     BigInteger end = BigInteger.TWO.pow(isSigned ? size - 1 : size);
     BigInteger least = isSigned ? end.negate() : BigInteger.ZERO;
-    return word(Values.number(path, value, least, end.subtract(BigInteger.ONE)));
-  }
-
-  /** A word in two's complement. */
-  private static TypedValue word(BigInteger number) {
-    BigInteger unsigned = number.and(Values.MAX_UINT256);
-    return TypedValue.ofWord(BigIntegers.asUnsignedByteArray(WORD_BYTES, unsigned));
+    return TypedValue.ofNumber(Values.number(path, value, least, end.subtract(BigInteger.ONE)));
   }
 }

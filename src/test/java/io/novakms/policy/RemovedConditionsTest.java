@@ -57,8 +57,8 @@ class RemovedConditionsTest {
           List.of("Match", "needsNewerBlock = true;", ""),
           List.of("Match", "time.clockSeconds()", "time.blockSeconds()"),
           List.of("MinRatio", ".add(per).subtract(BigInteger.ONE)", ""),
-          List.of("Constraint", "|| maxSecondsAhead.isPresent()", ""),
-          List.of("Constraint", "|| minRatio.isPresent()", ""),
+          List.of("Constraint", "|| range.maxSecondsAhead().isPresent()", ""),
+          List.of("Constraint", "|| range.minRatio().isPresent()", ""),
           List.of("NonceLimit", ".max(BigInteger.ZERO)", ".abs()"),
           List.of("NonceLimit", ".divide(everySeconds)", ""),
           List.of("Policy", "continue;", "return List.of();"));
