@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.novakms.auth.Binding;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Channels;
+import io.novakms.caller.SignedRequest.InChannel;
 import io.novakms.crypto.ChannelCipher;
 import io.novakms.crypto.ChannelExchange;
 import io.novakms.crypto.ChannelKey;
@@ -47,8 +48,7 @@ record CallerChannel(
       Function<SignedRequest, JsonNode> send) {
     MlKem1024 kem = keys.newKem();
     byte[] secret = keys.random(ChannelCipher.SECRET_BYTES);
-    ObjectNode plain =
-        object().put("kem_public_key", base64(kem.publicKey())).put("secret", base64(secret));
+    ObjectNode plain = object().put("kem_public_key", kem.publicKey()).put("secret", secret);
     plain
         .putObject(Binding.FIELD)
         .put("method", POST)
@@ -57,8 +57,7 @@ record CallerChannel(
         .put("signer", keys.wallet().address());
     byte[] body = keys.seal(node.publicKey(), plain);
     ChannelRoute route = ChannelRoute.of(POST, path, body, Optional.empty());
-    ResponseOpener opener = new ResponseOpener.OfEnvelope(node.publicKey());
-    JsonNode response = send.apply(signed(node, keys, route, nonce, now, body, opener));
+    JsonNode response = send.apply(signed(node, keys, route, nonce, now, body, Optional.empty()));
 
     ChannelExchange exchange =
         new ChannelExchange(
@@ -87,9 +86,9 @@ record CallerChannel(
     String text = plain.orElseGet(() -> object().put("route", plainRoute)).toString();
     String context = ChannelRoute.requestContext(sentMethod, path, nonce, seconds(now));
     byte[] sealed = keys.channelCipher().seal(key, context, text.getBytes(UTF_8));
-    byte[] body = object().put(ChannelRoute.FIELD, base64(sealed)).toString().getBytes(UTF_8);
+    byte[] body = object().put(ChannelRoute.FIELD, sealed).toString().getBytes(UTF_8);
     ChannelRoute route = ChannelRoute.of(sentMethod, path, body, Optional.of(ticket));
-    return signed(node, keys, route, nonce, now, body, new ResponseOpener.OfChannel(key, route));
+    return signed(node, keys, route, nonce, now, body, Optional.of(new InChannel(key, route)));
   }
 
   private static SignedRequest signed(
@@ -99,18 +98,14 @@ record CallerChannel(
       String nonce,
       Instant now,
       byte[] body,
-      ResponseOpener opener) {
+      Optional<InChannel> channel) {
     String signature = keys.prove(route.proofText(nonce, node.wallet(), seconds(now)));
     return new SignedRequest(
-        route.method(), route.route(), nonce, seconds(now), signature, Optional.of(body), opener);
+        route.method(), route.route(), nonce, seconds(now), signature, Optional.of(body), channel);
   }
 
   private static String seconds(Instant time) {
     return Long.toString(time.getEpochSecond());
-  }
-
-  private static String base64(byte[] bytes) {
-    return Base64.getEncoder().encodeToString(bytes);
   }
 
   private static ObjectNode object() {

@@ -7,6 +7,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.EnvelopeCipher;
 import io.novakms.crypto.MlKem1024;
 import io.novakms.grant.GrantToken;
+import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.EncryptedPayload;
@@ -14,6 +15,7 @@ import io.novakms.tee.Envelope;
 import io.novakms.tee.TeeKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -94,7 +96,15 @@ public final class CallerKeys {
     return envelope.toJson().toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  byte[] open(TeePublicKey sender, EncryptedPayload sealed) throws DecryptionException {
+  /**
+   * Returns the plaintext of an envelope.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
+  byte[] open(TeePublicKey sender, JsonNode envelope) throws DecryptionException {
+    byte[] nonce = Hex.decode(envelope.path(Envelope.NONCE).asString(""));
+    byte[] ciphertext = Hex.decode(envelope.path(Envelope.field(envelope)).asString(""));
+    EncryptedPayload sealed = new EncryptedPayload(nonce, ciphertext);
     return cipher.decrypt(sender, sealed.nonce(), sealed.ciphertext());
   }
 

@@ -300,8 +300,7 @@ public final class NodeCaller {
       bound.put("request", Binding.of(method, route, signature).request());
       sealed = body.map(plain -> seal(plain, bound));
     }
-    ResponseOpener opener = new ResponseOpener.OfEnvelope(node.publicKey());
-    return new SignedRequest(method, route, nonce, timestamp, signature, sealed, opener);
+    return new SignedRequest(method, route, nonce, timestamp, signature, sealed, Optional.empty());
   }
 
   private JsonNode exchange(SignedRequest request, long deadline) {
@@ -321,9 +320,7 @@ public final class NodeCaller {
     PeerHttp.Answer response = transport.send(http, timeLeft(deadline));
     ResponseCheck check = new ResponseCheck(node, keys, request);
     try {
-      return request.opener() instanceof ResponseOpener.OfChannel
-          ? opened(response, check)
-          : verified(response, check);
+      return request.channel().isPresent() ? opened(response, check) : verified(response, check);
     } catch (CallException e) {
       throw e.in(response);
     }

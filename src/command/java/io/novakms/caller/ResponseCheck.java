@@ -2,6 +2,7 @@ package io.novakms.caller;
 
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.NotAdminException;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.DecryptionException;
@@ -9,6 +10,7 @@ import io.novakms.crypto.JsonMappers;
 import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerHttp;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
@@ -108,14 +110,23 @@ record ResponseCheck(NodeAddress node, CallerKeys keys, SignedRequest request) {
     }
   }
 
+  private byte[] decrypt(int status, JsonNode sealed) {
+    if (request.channel().isEmpty()) {
+      return keys.open(node.publicKey(), sealed);
+    }
+    SignedRequest.InChannel sent = request.channel().get();
+    byte[] message = Base64.getDecoder().decode(sealed.path(ChannelRoute.FIELD).asString(""));
+    return keys.channelCipher().open(sent.key(), sent.route().responseContext(status), message);
+  }
+
   private JsonNode open(int status, JsonNode envelope) {
     JsonNode content;
     try {
-      content = json(request.opener().open(keys, status, envelope));
+      content = json(decrypt(status, envelope));
     } catch (DecryptionException | IllegalArgumentException e) {
       throw CallException.untrusted(
           status,
-          request.opener() instanceof ResponseOpener.OfChannel
+          request.channel().isPresent()
               ? "the response is not sealed for this request in the node's channel"
               : "the response is not sealed with the node's registered key",
           e);

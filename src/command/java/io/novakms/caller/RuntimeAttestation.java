@@ -5,7 +5,6 @@ import io.novakms.peer.PeerHttp;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -29,7 +28,7 @@ public record RuntimeAttestation(URI runtime, CallerKeys keys, Transport transpo
     String statement = EnclaveKey.registered(keys.publicKey()).text();
     return JsonNodeFactory.instance
         .objectNode()
-        .put("document", Base64.getEncoder().encodeToString(document()))
+        .put("document", document())
         .put("signature", keys.sign(statement));
   }
 

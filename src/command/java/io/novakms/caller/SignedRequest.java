@@ -1,12 +1,14 @@
 package io.novakms.caller;
 
+import io.novakms.auth.ChannelRoute;
+import io.novakms.crypto.ChannelKey;
 import java.util.Optional;
 
 /**
  * One attempt of a call, ready to be sent.
  *
  * @param route the encoded path and query
- * @param opener opens the response
+ * @param channel empty if it travels in an envelope, whose response must also be signed
  */
 record SignedRequest(
     String method,
@@ -15,7 +17,10 @@ record SignedRequest(
     String timestamp,
     String signature,
     Optional<byte[]> body,
-    ResponseOpener opener) {
+    Optional<InChannel> channel) {
+  /** The key and the route with which the response in a channel is opened. */
+  record InChannel(ChannelKey key, ChannelRoute route) {}
+
   @Override
   public String toString() {
     return "SignedRequest[" + method + "]";
