@@ -14,7 +14,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,7 +104,7 @@ public final class AdminsCommand extends AppCommand {
     requireKeysOfTheApp(nodes);
     ObjectNode body = Output.object().put("key", AdminList.KEY);
     if (admins != null) {
-      body.put("value", Base64.getEncoder().encodeToString(AdminList.encode(admins)));
+      body.put("value", AdminList.encode(admins));
       nodes.change(Change.ofApp("PUT", DATA, body).once());
     } else if (reset) {
       unlessAbsent(() -> nodes.change(Change.ofApp("DELETE", DATA, body).once()));

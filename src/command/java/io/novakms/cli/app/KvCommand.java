@@ -11,7 +11,6 @@ import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -105,8 +104,7 @@ public final class KvCommand {
     void run(ClusterCaller nodes) {
       byte[] value = input().secret(Optional.ofNullable(file), "Value: ", MAX_INPUT_BYTES);
       empty.check(value.length == 0);
-      ObjectNode body = Output.object().put("key", key).put("ttl_ms", ttlMs);
-      body.put("value", Base64.getEncoder().encodeToString(value));
+      ObjectNode body = Output.object().put("key", key).put("ttl_ms", ttlMs).put("value", value);
       if (ifAbsent) {
         body.put("if_absent", true);
       }

@@ -1,5 +1,7 @@
 package io.novakms.cli.app;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
@@ -79,9 +81,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
 
   @Override
   protected ExitCode run() {
-    if (program.name().isEmpty()) {
-      throw new ToolException("Name the program: nova-kms run [OPTIONS] -- COMMAND...");
-    }
+    require(program.name().isPresent(), "Name the program: nova-kms run [OPTIONS] -- COMMAND...");
     launcher = LauncherPipe.open();
     variables = parseVariables();
     policy = Optional.ofNullable(policyFile).map(this::readPolicy);
@@ -144,9 +144,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
 
   private List<SecretVariable> parseVariables() {
     List<SecretVariable> parsed = secrets.stream().map(SecretVariable::parse).distinct().toList();
-    if (parsed.isEmpty()) {
-      throw new ToolException("--secret must name a secret");
-    }
+    require(!parsed.isEmpty(), "--secret must name a secret");
     Set<String> names = new HashSet<>();
     for (SecretVariable variable : parsed) {
       if (!names.add(variable.name())) {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -151,7 +150,7 @@ public final class SignCommand extends AppCommand {
     } else if (payload.file != null) {
       byte[] bytes = input().bytes(payload.file, MAX_INPUT_BYTES);
       empty.check(bytes.length == 0);
-      request.put("message_base64", Base64.getEncoder().encodeToString(bytes));
+      request.put("message_base64", bytes);
     } else if (payload.digest != null) {
       request.put("digest", payload.digest);
     } else if (payload.typedData != null) {

@@ -9,6 +9,7 @@ import io.novakms.tool.ProcessOutput;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -38,12 +39,14 @@ public final class AuditCommand extends Subcommand {
   @Mixin private MemberCheck members;
   @Mixin private ClusterOptions cluster;
 
+  private Optional<NameFilter> names;
   private long printed;
   private long problems;
 
   @Override
   protected ExitCode run() {
     Coverage coverage = new Coverage(filter.period());
+    names = filter.names();
     members.readMembers(cluster);
     List<LatestEvent> noted = readLogs(coverage);
     if (coverage.events() == 0) {
@@ -51,7 +54,7 @@ public final class AuditCommand extends Subcommand {
     } else if (printed == 0) {
       progress("No match among " + Plural.of(coverage.events(), "event") + ".");
     }
-    filter.advice().ifPresent(this::progress);
+    names.flatMap(NameFilter::advice).ifPresent(this::progress);
     members.readFormerMembers(cluster, coverage);
     for (NodeReport report : coverage.reports(members.witnesses(noted))) {
       progress(report.line());
@@ -84,8 +87,8 @@ public final class AuditCommand extends Subcommand {
   }
 
   private void print(Event event) {
-    filter.observe(event);
-    if (filter.matches(event)) {
+    names.ifPresent(name -> name.observe(event));
+    if (filter.matches(event) && names.map(name -> name.matches(event)).orElse(true)) {
       printed++;
       output().verbatim(event.text() + "\n");
       if (ProcessOutput.isCutOff(shell().out())) {

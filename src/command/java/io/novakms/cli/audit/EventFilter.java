@@ -69,8 +69,6 @@ final class EventFilter {
       description = "If names are hashed: also look for --name under nova-kms/restored/COPY/.")
   private List<String> copies = new ArrayList<>();
 
-  private NameFilter names;
-
   /**
    * Returns the requested time.
    *
@@ -81,6 +79,7 @@ final class EventFilter {
     return new Period(since, until);
   }
 
+  /** Returns whether {@code event} matches all options but those of {@link #names}. */
   boolean matches(Event event) {
     JsonNode fields = event.fields();
     return period().contains(event.time())
@@ -89,8 +88,7 @@ final class EventFilter {
         && has(event, "holder", holder)
         && has(event, "issuer", issuer)
         && (grant == null || isOfGrant(event))
-        && (request == null || event.field("request").filter(requestId()::equals).isPresent())
-        && (name == null || names().matches(event));
+        && (request == null || event.field("request").filter(requestId()::equals).isPresent());
   }
 
   private static boolean has(Event event, String field, Wallet wanted) {
@@ -107,23 +105,9 @@ final class EventFilter {
     return request.strip().replaceFirst("^\\[?request +", "").replaceFirst("]$", "");
   }
 
-  /** Takes note of every event, for the {@link #advice}. */
-  void observe(Event event) {
-    if (name != null) {
-      names().observe(event);
-    }
-  }
-
-  /** Returns how the user could find further events. */
-  Optional<String> advice() {
-    return name == null ? Optional.empty() : names().advice();
-  }
-
-  private NameFilter names() {
-    if (names == null) {
-      names = new NameFilter(name, copies);
-    }
-    return names;
+  /** Returns a new filter for {@code --name}, if that was given. */
+  Optional<NameFilter> names() {
+    return Optional.ofNullable(name).map(given -> new NameFilter(given, copies));
   }
 
   /** Refuses a time of day without a zone, because a wrong guess would hide hours of events. */

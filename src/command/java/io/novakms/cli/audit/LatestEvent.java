@@ -29,19 +29,17 @@ record LatestEvent(String source, String node, String runSha256, long seq, boole
   /** Reads the note beside a key store, if there is one. */
   static Optional<LatestEvent> ofNote(Path keystore, Path auditLog) {
     Path file = RunNote.beside(keystore);
-    return RunNote.read(file)
-        .flatMap(
-            note ->
-                of(file, note.wallet(), note.judge(Optional.of(auditLog), RunNote.currentBoot())));
-  }
-
-  private static Optional<LatestEvent> of(Path file, String node, Predecessor end) {
+    Optional<RunNote> note = RunNote.read(file);
+    if (note.isEmpty()) {
+      return Optional.empty();
+    }
+    Predecessor end = note.get().judge(Optional.of(auditLog), RunNote.currentBoot());
     return end.last()
         .map(
             last ->
                 new LatestEvent(
                     file.toString(),
-                    node,
+                    note.get().wallet(),
                     AuditStatus.hashOfRun(last.run()),
                     last.seq(),
                     end.isProven()));

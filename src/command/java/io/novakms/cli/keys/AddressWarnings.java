@@ -26,7 +26,7 @@ final class AddressWarnings {
 
   /** Returns sentences that name no rule, because several rules usually share an address. */
   static List<String> of(Rule rule) {
-    AddressWarnings found = new AddressWarnings(HeldTokens.chain(rule));
+    AddressWarnings found = new AddressWarnings(rule.chainId());
     Action.of(rule).ifPresent(action -> found.visit(action, HeldTokens.contracts(rule)));
     if (rule instanceof TransactionRule transaction && transaction.call().isEmpty()) {
       found.checkPlaceholders(HeldTokens.contracts(rule));

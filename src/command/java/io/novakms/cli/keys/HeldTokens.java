@@ -7,7 +7,6 @@ import io.novakms.policy.MessageRule;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import io.novakms.policy.TypedDataRule;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -49,15 +48,6 @@ final class HeldTokens {
     List<String> targets = contracts(rule);
     Action.of(rule).ifPresent(action -> addCharged(action, targets, budget, tokens));
     return tokens;
-  }
-
-  /** Returns the chain of a transaction or of typed data; 0 for a message. */
-  static BigInteger chain(Rule rule) {
-    return switch (rule) {
-      case TransactionRule transaction -> transaction.chainId();
-      case TypedDataRule typed -> typed.chainId();
-      case MessageRule _ -> BigInteger.ZERO;
-    };
   }
 
   /** Returns those of {@code rules} that allow transactions. */

@@ -4,28 +4,12 @@ import io.novakms.cli.KeyUseText;
 import io.novakms.cli.Output;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** Prints a node's list of an app's keys as text. */
 final class KeyTable {
   /** One long name must not widen every line. */
   private static final int MAX_NAME = 80;
-
-  private static final Map<String, String> KINDS =
-      Map.of(
-          "signing",
-          "signing keys",
-          "public_key",
-          "signing keys that have not signed",
-          "derived",
-          "derived paths",
-          "secret",
-          "secrets",
-          "grant",
-          "grants",
-          "issued_grant",
-          "grants that were not used");
 
   private KeyTable() {}
 
@@ -66,7 +50,17 @@ final class KeyTable {
   }
 
   private static String cut(String kind, JsonNode hour) {
-    return ("The list is cut: " + KINDS.getOrDefault(kind, kind) + " and their use may be missing,")
+    String rows =
+        switch (kind) {
+          case "signing" -> "signing keys";
+          case "public_key" -> "signing keys that have not signed";
+          case "derived" -> "derived paths";
+          case "secret" -> "secrets";
+          case "grant" -> "grants";
+          case "issued_grant" -> "grants that were not used";
+          default -> kind;
+        };
+    return ("The list is cut: " + rows + " and their use may be missing,")
         + (" up to the hour from " + KeyUseText.time(hour) + ". The generations are exact.");
   }
 }

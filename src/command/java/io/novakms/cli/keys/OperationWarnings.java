@@ -52,7 +52,7 @@ final class OperationWarnings {
   static List<String> of(Rule rule) {
     return Stream.concat(
             lowLimits(rule, GasNeeds.Need::beforeFork),
-            operation(rule).flatMap(one -> lowPrice(HeldTokens.chain(rule), one).stream()))
+            operation(rule).flatMap(one -> lowPrice(rule.chainId(), one).stream()))
         .toList();
   }
 

@@ -16,9 +16,4 @@ final class PayRecipe extends X402Recipe {
   void addRules(PolicyDraft draft) {
     addPayments(draft, Optional.empty());
   }
-
-  @Override
-  Optional<String> successor() {
-    return Optional.of("payer");
-  }
 }

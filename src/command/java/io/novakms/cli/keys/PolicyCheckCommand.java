@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,49 +77,25 @@ final class PolicyCheckCommand extends Subcommand {
     private String message;
   }
 
-  /** The reason why a request is denied, or else what it costs. */
-  private record Verdict(Optional<String> denial, List<Charge> charges) {
-    static Verdict denied(String reason) {
-      return new Verdict(Optional.of(reason), List.of());
-    }
-
-    void writeTo(ObjectNode json) {
-      json.put("allowed", denial.isEmpty());
-      denial.ifPresent(reason -> json.put("reason", reason));
-      for (Charge charge : charges) {
-        json.withObjectProperty("charges").put(charge.budget().name(), charge.amount().toString());
-      }
-    }
-
-    String text() {
-      StringBuilder text =
-          new StringBuilder(denial.map(why -> "Denied: " + why).orElse("Allowed."));
-      for (Charge charge : charges) {
-        text.append(" It charges %s to '%s'.".formatted(charge.amount(), charge.budget().name()));
-      }
-      return text.toString();
-    }
-  }
-
   @Override
   protected ExitCode run() {
     Policy policy = Policy.parse(input().json(file));
     List<String> explanation = PolicySentences.of(policy, tokens());
     List<String> warnings = PolicyWarnings.of(policy);
-    Optional<Verdict> verdict = Optional.ofNullable(request).map(any -> test(policy, signable()));
 
     ObjectNode json = Output.object().put("policy_hash", policy.hash().toString());
     json.set("policy", policy.json());
     explanation.forEach(json.putArray("explanation")::add);
     warnings.forEach(json.putArray("warnings")::add);
-    verdict.ifPresent(result -> result.writeTo(json));
     List<String> lines = new ArrayList<>(explanation);
     warnings.forEach(warning -> lines.add("Warning: " + warning));
     lines.add("Policy hash: " + policy.hash());
-    verdict.ifPresent(result -> lines.add(result.text()));
+    if (request != null) {
+      lines.add(test(policy, signable(), json));
+    }
     output().result(json, lines);
-    boolean isDenied = verdict.flatMap(Verdict::denial).isPresent();
-    return ExitCode.okIf(!isDenied && (!isStrict || warnings.isEmpty()));
+    boolean isAllowed = request == null || json.required("allowed").booleanValue();
+    return ExitCode.okIf(isAllowed && (!isStrict || warnings.isEmpty()));
   }
 
   private TokenUnits tokens() {
@@ -150,19 +125,30 @@ final class PolicyCheckCommand extends Subcommand {
     return address;
   }
 
-  private Verdict test(Policy policy, Signable signable) {
+  /** Adds the verdict on {@code signable} to {@code json}, and returns it as text. */
+  private String test(Policy policy, Signable signable, ObjectNode json) {
     List<Charge> charges;
     try {
       charges = policy.checkSignable(signable, this::self, time == null ? Instant.now() : time);
     } catch (PolicyDeniedException e) {
-      return Verdict.denied(SignedText.shown(e.messageWithValues()));
+      return denied(json, SignedText.shown(e.messageWithValues()));
     }
     for (Charge charge : charges) {
       if (charge.amount().compareTo(charge.budget().max()) > 0) {
-        return Verdict.denied(
-            "it costs more than the whole budget '" + charge.budget().name() + "'");
+        return denied(json, "it costs more than the whole budget '" + charge.budget().name() + "'");
       }
     }
-    return new Verdict(Optional.empty(), charges);
+    json.put("allowed", true);
+    StringBuilder text = new StringBuilder("Allowed.");
+    for (Charge charge : charges) {
+      json.withObjectProperty("charges").put(charge.budget().name(), charge.amount().toString());
+      text.append(" It charges %s to '%s'.".formatted(charge.amount(), charge.budget().name()));
+    }
+    return text.toString();
+  }
+
+  private static String denied(ObjectNode json, String reason) {
+    json.put("allowed", false).put("reason", reason);
+    return "Denied: " + reason;
   }
 }

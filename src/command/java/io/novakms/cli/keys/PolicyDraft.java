@@ -70,9 +70,7 @@ final class PolicyDraft {
 
   /** Returns a constraint such as {@code {"items": [...]}}. */
   static ObjectNode listOf(String member, ObjectNode... constraints) {
-    ObjectNode list = Output.object();
-    list.putArray(member).addAll(List.of(constraints));
-    return list;
+    return nested(member, Output.object().arrayNode().addAll(List.of(constraints)));
   }
 
   /** Returns the call that sends any amount of a token to {@code recovery}. */
@@ -82,9 +80,7 @@ final class PolicyDraft {
 
   /** Returns the members {@code function} and {@code arguments} of a rule or a {@code call}. */
   static ObjectNode calling(String function, ObjectNode... arguments) {
-    ObjectNode call = Output.object().put("function", function);
-    call.putArray("arguments").addAll(List.of(arguments));
-    return call;
+    return Output.object().put("function", function).setAll(listOf("arguments", arguments));
   }
 
   /** Allows a {@link #calling call} of {@code contract} that sends no ether. */

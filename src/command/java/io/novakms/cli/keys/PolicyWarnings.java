@@ -78,7 +78,7 @@ final class PolicyWarnings {
   private static boolean mixesTokens(Policy policy, String budget) {
     Map<BigInteger, Set<String>> byChain = new HashMap<>();
     for (Rule rule : policy.rules()) {
-      Set<String> tokens = byChain.computeIfAbsent(HeldTokens.chain(rule), none -> new HashSet<>());
+      Set<String> tokens = byChain.computeIfAbsent(rule.chainId(), none -> new HashSet<>());
       tokens.addAll(HeldTokens.chargedBy(rule, budget));
       if (rule instanceof TransactionRule transaction && transaction.charge().contains(budget)) {
         tokens.add(Currency.name(transaction.chainId()));

@@ -25,6 +25,10 @@ abstract class Recipe extends Subcommand {
   private static final int RESERVED_ADDRESS_BITS = 16;
   private static final int MAX_AMOUNT_BITS = 256;
 
+  /** The successors of the first recipes, whose way out has only one token and chain. */
+  private static final Map<String, String> SUCCESSORS =
+      Map.of("pay", "payer", "swap", "trader", "safe", "safe-owner");
+
   @Option(names = "--chain", required = true, paramLabel = "ID", description = "The chain's id.")
   private BigInteger chain;
 
@@ -77,11 +81,6 @@ abstract class Recipe extends Subcommand {
   /** Adds the rules of the recipe. The way out of the key's own address is added afterwards. */
   abstract void addRules(PolicyDraft draft);
 
-  /** Returns the recipe that replaces this one, whose way out has only one token and chain. */
-  Optional<String> successor() {
-    return Optional.empty();
-  }
-
   @Override
   protected final ExitCode run() {
     require(chain.signum() > 0, "--chain must be at least 1, such as 8453 for Base");
@@ -92,7 +91,7 @@ abstract class Recipe extends Subcommand {
     budgets.addTo(draft, decimals);
     use("--token", token);
     addRules(draft);
-    if (successor().isPresent()) {
+    if (SUCCESSORS.containsKey(spec().name())) {
       draft.tokenExit(token, recovery);
       draft.etherExit(recovery);
     } else {
@@ -124,7 +123,9 @@ abstract class Recipe extends Subcommand {
     }
     String outdated =
         "This recipe is only for existing keys. For a new key, use 'nova-kms policy new %s'.";
-    successor().map(outdated::formatted).ifPresent(warnings::add);
+    Optional.ofNullable(SUCCESSORS.get(spec().name()))
+        .map(outdated::formatted)
+        .ifPresent(warnings::add);
     return warnings;
   }
 

@@ -52,13 +52,12 @@ abstract class RouterRecipe extends Recipe {
     use("--router", router);
   }
 
-  /** Returns whether a swap may also be sent without the multicall that gives it a deadline. */
-  boolean allowsPlainSwap() {
-    return true;
-  }
-
-  /** Allows {@code order} with the output going to the key, and the approval that it needs. */
-  final void addSwap(PolicyDraft draft, Order order, ObjectNode deadline) {
+  /**
+   * Allows {@code order} with the output going to the key, and the approval that it needs.
+   *
+   * @param allowsPlain whether it may also be sent without the multicall that gives it a deadline
+   */
+  final void addSwap(PolicyDraft draft, Order order, ObjectNode deadline, boolean allowsPlain) {
     ObjectNode parameters =
         listOf(
             "items",
@@ -70,7 +69,7 @@ abstract class RouterRecipe extends Recipe {
             order.output(),
             any());
     ObjectNode swap = calling(SWAP, parameters);
-    if (allowsPlainSwap()) {
+    if (allowsPlain) {
       draft.transaction(router, swap);
     }
     // Uniswap's SDK wraps a swap in this call, which adds a deadline.

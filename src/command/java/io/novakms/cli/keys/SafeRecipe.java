@@ -1,6 +1,5 @@
 package io.novakms.cli.keys;
 
-import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** The first recipe for a Safe. Its output determines funded addresses, and must never change. */
@@ -15,10 +14,5 @@ final class SafeRecipe extends SafeTxRecipe {
   @Override
   void addRules(PolicyDraft draft) {
     addPayments(draft, PolicyDraft.oneOf(token));
-  }
-
-  @Override
-  Optional<String> successor() {
-    return Optional.of("safe-owner");
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.cli.keys;
 import static io.novakms.cli.keys.PolicyDraft.any;
 
 import io.novakms.cli.Output;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.node.ObjectNode;
@@ -38,12 +37,7 @@ final class SwapRecipe extends RouterRecipe {
     ObjectNode input = chargedAmount("--per-swap", perSwap);
     ObjectNode output =
         Output.object().put("min", units("--min-output", minOutput, buyDecimals).toString());
-    addSwap(draft, new Order(token, buy, any(), input, output), any());
+    addSwap(draft, new Order(token, buy, any(), input, output), any(), true);
     draft.tokenExit(buy, recovery);
-  }
-
-  @Override
-  Optional<String> successor() {
-    return Optional.of("trader");
   }
 }

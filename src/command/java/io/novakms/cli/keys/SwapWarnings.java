@@ -34,7 +34,7 @@ final class SwapWarnings {
     List<String> warnings = new ArrayList<>();
     for (Action action : Action.allOf(rule)) {
       missingPools(rule, action).forEach(warnings::add);
-      SwapTerms.of(HeldTokens.chain(rule), action)
+      SwapTerms.of(rule.chainId(), action)
           .forEach(swap -> inverted(swap).or(() -> dust(swap, action)).ifPresent(warnings::add));
     }
     deadline(rule).ifPresent(warnings::add);
@@ -63,7 +63,7 @@ final class SwapWarnings {
   private static Stream<String> missingPools(Rule rule, Action action) {
     boolean isUniswap =
         HeldTokens.contracts(rule).stream().anyMatch(at -> WellKnownAddresses.find(at).isPresent());
-    boolean isBase = HeldTokens.chain(rule).equals(BASE);
+    boolean isBase = rule.chainId().equals(BASE);
     return action.listed("fee").stream()
         .filter(fee -> action.has("tokenIn") && !POOL_FEES.contains(fee))
         .filter(fee -> !(isBase && FEES_ON_BASE.contains(fee)))

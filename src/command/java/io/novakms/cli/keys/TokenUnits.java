@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Writes amounts of tokens as people do, if their decimals are known. Immutable. */
-final class TokenUnits {
+record TokenUnits(Map<String, TokenUnits.Token> declared) {
   /** Knows only USDC and WETH on Ethereum and Base. */
   static final TokenUnits WELL_KNOWN = new TokenUnits(Map.of());
 
@@ -26,13 +26,7 @@ final class TokenUnits {
           "8453 " + WellKnownAddresses.USDC_ON_BASE, USDC,
           "8453 " + WellKnownAddresses.WETH_ON_BASE, WETH);
 
-  private final Map<String, Token> declared;
-
   private record Token(String name, int decimals) {}
-
-  private TokenUnits(Map<String, Token> declared) {
-    this.declared = Map.copyOf(declared);
-  }
 
   static void requireDecimals(int decimals) {
     require(
@@ -45,7 +39,7 @@ final class TokenUnits {
     requireDecimals(decimals);
     Map<String, Token> all = new HashMap<>(declared);
     all.put(token.address(), new Token("of " + token.address(), decimals));
-    return new TokenUnits(all);
+    return new TokenUnits(Map.copyOf(all));
   }
 
   Optional<Integer> decimals(BigInteger chain, String token) {

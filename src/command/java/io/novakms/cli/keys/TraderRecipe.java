@@ -96,20 +96,16 @@ final class TraderRecipe extends RouterRecipe {
     Price highest = price("--max-price", maxPrice);
     ObjectNode spent = positive(chargedAmount("--per-swap", perSwap));
     ObjectNode bought = output(highest.bought(), highest.paid());
-    addSwap(draft, new Order(token, buy, fees, spent, bought), validity.deadline());
+    ObjectNode deadline = validity.deadline();
+    addSwap(draft, new Order(token, buy, fees, spent, bought), deadline, !requiresDeadline);
     if (selling != null) {
       Price lowest = price("--min-price", selling.minPrice);
       BigInteger perDay = units("--sell-per-day", selling.perDay, buyDecimals);
       draft.budget(SELLING, perDay, Duration.ofDays(1));
       ObjectNode sold = positive(PolicyDraft.charged(perDay, SELLING));
       ObjectNode proceeds = output(lowest.paid(), lowest.bought());
-      addSwap(draft, new Order(buy, token, fees, sold, proceeds), validity.deadline());
+      addSwap(draft, new Order(buy, token, fees, sold, proceeds), deadline, !requiresDeadline);
     }
-  }
-
-  @Override
-  boolean allowsPlainSwap() {
-    return !requiresDeadline;
   }
 
   private Price price(String option, String text) {

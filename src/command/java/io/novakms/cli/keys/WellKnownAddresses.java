@@ -1,9 +1,9 @@
 package io.novakms.cli.keys;
 
+import io.novakms.model.ChainIds;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** Addresses that people copy into the wrong place, from their makers' lists of deployments. */
@@ -15,9 +15,6 @@ final class WellKnownAddresses {
 
   private static final String ETHEREUM = "1";
   private static final String BASE = "8453";
-
-  /** A local chain may be a fork of any other. */
-  private static final Set<String> LOCAL_CHAINS = Set.of("1337", "31337");
 
   /** What a policy uses an address as. */
   enum Role {
@@ -38,9 +35,9 @@ final class WellKnownAddresses {
   record Entry(String address, String name, Role role, Predicate<String> chains) {
     /** Returns whether the address can have the role on the chain. Chain 0 is any chain. */
     boolean fits(Role wanted, BigInteger chain) {
-      String id = chain.toString();
-      return role == wanted
-          && (chain.signum() == 0 || LOCAL_CHAINS.contains(id) || chains.test(id));
+      // A local chain may be a fork of any other.
+      boolean isAnyChain = chain.signum() == 0 || ChainIds.isDevelopment(chain);
+      return role == wanted && (isAnyChain || chains.test(chain.toString()));
     }
   }
 

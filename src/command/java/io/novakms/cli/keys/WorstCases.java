@@ -25,7 +25,7 @@ record WorstCases(Policy policy, TokenUnits tokens) {
     List<SwapTerms> swaps = new ArrayList<>();
     for (Rule rule : policy.rules()) {
       Action.allOf(rule)
-          .forEach(action -> SwapTerms.of(HeldTokens.chain(rule), action).forEach(swaps::add));
+          .forEach(action -> SwapTerms.of(rule.chainId(), action).forEach(swaps::add));
     }
     Set<String> sentences = new LinkedHashSet<>();
     policy.budgets().forEach(budget -> payments(budget).ifPresent(sentences::add));
@@ -52,7 +52,7 @@ record WorstCases(Policy policy, TokenUnits tokens) {
             .flatMap(rule -> HeldTokens.chargedBy(rule, budget.name()).stream())
             .distinct()
             .toList();
-    List<BigInteger> chains = charging.stream().map(HeldTokens::chain).distinct().toList();
+    List<BigInteger> chains = charging.stream().map(Rule::chainId).distinct().toList();
     boolean swaps =
         charging.stream().flatMap(r -> Action.allOf(r).stream()).anyMatch(KnownContracts::isSwap);
     if (swaps || charged.size() != 1 || chains.size() != 1) {
@@ -106,7 +106,7 @@ record WorstCases(Policy policy, TokenUnits tokens) {
     if (gas.isEmpty() || prices.isEmpty()) {
       return Optional.empty();
     }
-    String fees = Currency.amount(HeldTokens.chain(rule), prices.get().max().multiply(gas.get()));
+    String fees = Currency.amount(rule.chainId(), prices.get().max().multiply(gas.get()));
     Slot overhead = operation.get().named("preVerificationGas").orElseThrow();
     String count =
         tightest(overhead)

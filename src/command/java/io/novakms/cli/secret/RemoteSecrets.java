@@ -6,7 +6,6 @@ import io.novakms.cli.Output;
 import io.novakms.cli.SideBySide;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,11 +65,8 @@ record RemoteSecrets(AppRoutes routes) {
 
   private Change setting(
       SecretName name, byte[] value, Optional<Policy> policy, ObjectNode options) {
-    ObjectNode request = options.deepCopy();
-    String encoded = Base64.getEncoder().encodeToString(value);
-    policy.ifPresentOrElse(
-        given -> request.put("plaintext", encoded).set("policy", given.json()),
-        () -> request.put("value", encoded));
+    ObjectNode request = options.deepCopy().put(policy.isPresent() ? "plaintext" : "value", value);
+    policy.ifPresent(given -> request.set("policy", given.json()));
     return write("set", name, request);
   }
 

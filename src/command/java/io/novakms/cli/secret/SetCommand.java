@@ -6,7 +6,6 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
-import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -80,9 +79,7 @@ final class SetCommand extends SecretSubcommand {
   }
 
   private ObjectNode fields() {
-    if (ttlSeconds != null && ttlSeconds < 1) {
-      throw new ToolException("--ttl must be at least 1");
-    }
+    require(ttlSeconds == null || ttlSeconds >= 1, "--ttl must be at least 1");
     ObjectNode fields = Output.object().put("if_absent", ifAbsent);
     Optional.ofNullable(ttlSeconds).ifPresent(seconds -> fields.put("ttl_ms", seconds * 1_000L));
     ifVersion.ifPresent(version -> fields.put("if_version", version));
