@@ -72,7 +72,7 @@ class PolicyReferenceTest {
     "Depth of nested tuples, policy.SignatureParser, MAX_DEPTH",
     "Budgets of a policy, policy.Budget, MAX_BUDGETS",
     "Shortest window, policy.Budget, MIN_SECONDS",
-    "Longest window, policy.Budget, MAX_SECONDS",
+    "Longest window, policy.PolicyValues, MAX_SECONDS",
     "Identities, budget.Ledger, MAX_IDENTITIES",
     "Ledgers of an app, budget.Ledgers, MAX_PER_APP"
   })
