@@ -32,11 +32,6 @@ public record Binding(String method, String route, String request, Optional<Gran
   private static final String STATUS = "status";
   private static final String AT_MS = "at_ms";
 
-  /** Creates the binding of a request without a grant. */
-  public Binding(String method, String route, String request) {
-    this(method, route, request, Optional.empty());
-  }
-
   /** Returns the same binding for a request under {@code held}. */
   public Binding under(Optional<GrantToken> held) {
     return new Binding(method, route, request, held);
@@ -50,7 +45,8 @@ public record Binding(String method, String route, String request, Optional<Gran
    * @param signature the caller's signature exactly as sent; empty for a development identity
    */
   public static Binding of(String method, String route, String signature) {
-    return new Binding(method, route, Sha256.hexOf(signature.getBytes(StandardCharsets.UTF_8)));
+    String request = Sha256.hexOf(signature.getBytes(StandardCharsets.UTF_8));
+    return new Binding(method, route, request, Optional.empty());
   }
 
   /**

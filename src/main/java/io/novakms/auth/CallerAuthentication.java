@@ -7,23 +7,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Says who sent a request, from its headers. Safe for use by many threads. */
-public final class CallerAuthentication {
+/**
+ * Says who sent a request, from its headers. Safe for use by many threads.
+ *
+ * @param devIdentity whether {@value #DEV_HEADER} alone makes an app: never in an enclave
+ */
+public record CallerAuthentication(ProofOfPossession proofs, boolean devIdentity) {
   /** The header that stands in for the app headers during development. */
   public static final String DEV_HEADER = "x-tee-wallet";
-
-  private final ProofOfPossession proofs;
-  private final boolean devIdentity;
-
-  /**
-   * Authentication by proof of possession.
-   *
-   * @param devIdentity whether {@value #DEV_HEADER} alone makes an app: never in an enclave
-   */
-  public CallerAuthentication(ProofOfPossession proofs, boolean devIdentity) {
-    this.proofs = proofs;
-    this.devIdentity = devIdentity;
-  }
 
   /**
    * Returns the caller of {@code kind} that sent a request, and uses up its nonce.

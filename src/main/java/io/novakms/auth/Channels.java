@@ -5,13 +5,13 @@ import io.novakms.crypto.ChannelExchange;
 import io.novakms.crypto.ChannelKey;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DecryptionException;
+import io.novakms.model.Base64Url;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import io.novakms.tee.Tee;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 
 /**
@@ -87,8 +87,7 @@ public final class Channels {
             .array();
     String context = context(proof, isPerson ? Optional.empty() : Optional.of(callerKey));
     byte[] ticket = cipher.wrap(ticketKey, context, accepted.key(), details);
-    return new Opened(
-        accepted.kemCiphertext(), Base64.getUrlEncoder().withoutPadding().encodeToString(ticket));
+    return new Opened(accepted.kemCiphertext(), Base64Url.encode(ticket));
   }
 
   /**
@@ -101,9 +100,7 @@ public final class Channels {
   public Channel resume(Proof proof, String ticket, Optional<TeePublicKey> registered) {
     ChannelCipher.Unwrapped content;
     try {
-      content =
-          cipher.unwrap(
-              ticketKey, context(proof, registered), Base64.getUrlDecoder().decode(ticket));
+      content = cipher.unwrap(ticketKey, context(proof, registered), Base64Url.decode(ticket));
     } catch (DecryptionException | IllegalArgumentException e) {
       throw new UnprovenException(
           Refusal.PROOF_INVALID,

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -31,7 +30,7 @@ final class NoncePool<K> {
 
   // In the order of issue, which is the order of expiry, since all are valid equally long.
   private final SequencedMap<Nonce, Entry<K>> unused = new LinkedHashMap<>();
-  private final Map<K, Set<Nonce>> unusedByOwner = new HashMap<>();
+  private final Map<K, SequencedSet<Nonce>> unusedByOwner = new HashMap<>();
 
   /** The owners by how many nonces they have, in the order in which they reached that count. */
   private final NavigableMap<Integer, SequencedSet<K>> ownersByCount = new TreeMap<>();
@@ -48,13 +47,14 @@ final class NoncePool<K> {
     long now = ticker.nanos();
     removeExpired(now);
     unused.put(nonce, new Entry<>(owner, now));
-    Set<Nonce> own = unusedByOwner.computeIfAbsent(owner, _ -> new LinkedHashSet<>());
+    SequencedSet<Nonce> own = unusedByOwner.computeIfAbsent(owner, _ -> new LinkedHashSet<>());
     own.add(nonce);
     recount(owner, own.size() - 1, own.size());
     if (own.size() > capacityPerOwner) {
-      remove(oldestOf(owner));
+      remove(own.getFirst());
     } else if (unused.size() > capacity) {
-      remove(oldestOf(ownersByCount.lastEntry().getValue().getFirst()));
+      K largest = ownersByCount.lastEntry().getValue().getFirst();
+      remove(unusedByOwner.get(largest).getFirst());
     }
   }
 
@@ -92,13 +92,9 @@ final class NoncePool<K> {
     }
   }
 
-  private Nonce oldestOf(K owner) {
-    return unusedByOwner.get(owner).iterator().next();
-  }
-
   private void remove(Nonce nonce) {
     K owner = unused.remove(nonce).owner();
-    Set<Nonce> others = unusedByOwner.get(owner);
+    SequencedSet<Nonce> others = unusedByOwner.get(owner);
     others.remove(nonce);
     if (others.isEmpty()) {
       unusedByOwner.remove(owner);

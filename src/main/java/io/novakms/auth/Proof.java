@@ -44,14 +44,11 @@ public final class Proof {
     return credentials.signature();
   }
 
-  /** Returns the nonce that this proof has used up, as it was sent. */
-  public String nonce() {
-    return credentials.nonce();
-  }
-
-  /** Returns the signed time, as it was sent. */
-  public String timestamp() {
-    return credentials.timestamp();
+  /** Returns the context under which the body is sealed, if the request uses a channel. */
+  public String requestContext() {
+    ChannelRoute route = channelRoute.orElseThrow();
+    return ChannelRoute.requestContext(
+        route.method(), route.path(), credentials.nonce(), credentials.timestamp());
   }
 
   /** Returns the grant that the signature covers, with nothing else verified. */

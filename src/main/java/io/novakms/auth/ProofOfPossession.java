@@ -39,32 +39,15 @@ import java.util.regex.Pattern;
  *
  * <p>Every failure is a {@link KmsException} of kind UNAUTHORIZED, and all from the second step on
  * are alike: an answer does not tell whether a nonce exists. Safe for use by many threads.
+ *
+ * @param self the wallet that callers have to name; asked for at each use, since a TEE may not
+ *     answer yet when the node is built
+ * @param timeout how far a caller's time may lie before or after {@code clock}
  */
-public final class ProofOfPossession {
+public record ProofOfPossession(
+    Supplier<Wallet> self, Eip191 signatures, NonceStore nonces, Clock clock, Duration timeout) {
   // Without sign, exponent or leading zero, and up to the year 33658.
   private static final Pattern UNIX_SECONDS = Pattern.compile("[1-9][0-9]{0,11}");
-
-  private final Supplier<Wallet> self;
-  private final Eip191 signatures;
-  private final NonceStore nonces;
-  private final Clock clock;
-  private final Duration timeout;
-
-  /**
-   * Verifies callers of the node {@code self}.
-   *
-   * @param self the wallet that callers have to name; asked for at each use, since a TEE may not
-   *     answer yet when the node is built
-   * @param timeout how far a caller's time may lie before or after {@code clock}
-   */
-  public ProofOfPossession(
-      Supplier<Wallet> self, Eip191 signatures, NonceStore nonces, Clock clock, Duration timeout) {
-    this.self = self;
-    this.signatures = signatures;
-    this.nonces = nonces;
-    this.clock = clock;
-    this.timeout = timeout;
-  }
 
   /**
    * Verifies {@code credentials} and uses their nonce up.
@@ -167,22 +150,14 @@ public final class ProofOfPossession {
   }
 
   private static Nonce nonce(CallerKind kind, Credentials credentials) {
-    Optional<Nonce> nonce = Nonce.parse(credentials.nonce());
-    if (nonce.isEmpty()) {
-      throw new UnprovenException(
-          Refusal.PROOF_MALFORMED,
-          kind.nonceHeader() + " must be a nonce from GET /nonce, unchanged",
-          null);
-    }
-    return nonce.get();
+    return Nonce.parse(credentials.nonce())
+        .orElseThrow(
+            () -> malformed(kind.nonceHeader(), "a nonce from GET /nonce, unchanged", null));
   }
 
   private void checkTimestamp(CallerKind kind, Credentials credentials) {
     if (!UNIX_SECONDS.matcher(credentials.timestamp()).matches()) {
-      throw new UnprovenException(
-          Refusal.PROOF_MALFORMED,
-          kind.timestampHeader() + " must be Unix seconds, a decimal number",
-          null);
+      throw malformed(kind.timestampHeader(), "Unix seconds, a decimal number", null);
     }
     Instant signed = Instant.ofEpochSecond(Long.parseLong(credentials.timestamp()));
     Instant now = clock.instant();
@@ -205,10 +180,8 @@ public final class ProofOfPossession {
     try {
       return WalletSignature.parse(credentials.signature());
     } catch (IllegalArgumentException e) {
-      throw new UnprovenException(
-          Refusal.PROOF_MALFORMED,
-          kind.signatureHeader() + " must be 65 bytes r, s and v in hex, with v 0, 1, 27 or 28",
-          e);
+      throw malformed(
+          kind.signatureHeader(), "65 bytes r, s and v in hex, with v 0, 1, 27 or 28", e);
     }
   }
 
@@ -226,6 +199,10 @@ public final class ProofOfPossession {
     } catch (IllegalArgumentException e) {
       return false;
     }
+  }
+
+  private static KmsException malformed(String header, String form, Throwable cause) {
+    return new UnprovenException(Refusal.PROOF_MALFORMED, header + " must be " + form, cause);
   }
 
   private KmsException notProven(Throwable cause) {

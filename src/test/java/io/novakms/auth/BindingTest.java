@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.novakms.model.KmsException.Kind;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,8 @@ class BindingTest {
 
   @Test
   void requestIsNamedByTheHashOfItsSignature() {
-    assertThat(binding).isEqualTo(new Binding("PUT", "/kms/data?x=1", SHA256_OF_ABC));
+    assertThat(binding)
+        .isEqualTo(new Binding("PUT", "/kms/data?x=1", SHA256_OF_ABC, Optional.empty()));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.novakms.http.guard;
 
 import io.novakms.auth.Binding;
-import io.novakms.auth.CallerKind;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Proof;
 import io.novakms.config.KmsConfig;
@@ -81,20 +80,7 @@ public class Bindings {
     }
     // The query of an opening has the hash of the envelope, so the envelope can name only the path.
     String route = proof.channelRoute().map(ChannelRoute::path).orElse(binding.route());
-    check(new Binding(binding.method(), route, binding.request()), body);
-  }
-
-  /**
-   * {@code plain}, with what it answers. An answer to an app or a person always has it; one to a
-   * peer has it where the request had, since legacy nodes don't know it.
-   *
-   * @param body what the request's envelope held
-   */
-  JsonNode bound(CallerKind kind, Binding binding, JsonNode body, JsonNode plain) {
-    if (kind != CallerKind.PEER || body.has(Binding.FIELD)) {
-      bound(binding, (ObjectNode) plain);
-    }
-    return plain;
+    check(new Binding(binding.method(), route, binding.request(), binding.grant()), body);
   }
 
   /** Returns {@code plain} with the {@code bound} of a successful response to the request. */

@@ -1,6 +1,7 @@
 package io.novakms.http.guard;
 
 import io.novakms.audit.Actor;
+import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Proof;
@@ -130,8 +131,11 @@ final class GuardSteps {
 
   /** Binds the handler's {@code result} to the request with {@code body}, and seals it. */
   ResponseBuilder sealSuccess(Form form, SealedBody sealed, JsonNode body, JsonNode result) {
-    JsonNode bound = parts.bindings().bound(kind, form.binding, body, result);
-    return Response.ok(form.sealSuccess(sealed, body, bound), MediaType.APPLICATION_JSON_TYPE);
+    // The response to a peer is bound only if its request was, since legacy nodes don't know that.
+    if (kind != CallerKind.PEER || body.has(Binding.FIELD)) {
+      parts.bindings().bound(form.binding, (ObjectNode) result);
+    }
+    return Response.ok(form.sealSuccess(sealed, body, result), MediaType.APPLICATION_JSON_TYPE);
   }
 
   /** Notes a refusal or a fault in the audit event, and returns its sealed response. */

@@ -31,15 +31,11 @@ final class InChannel extends Form implements Sealer {
   private final ChannelRoute route;
 
   private InChannel(
-      ChannelCipher cipher,
-      Channels.Channel channel,
-      ChannelRoute route,
-      InboundRequest request,
-      Proof proof) {
+      ChannelCipher cipher, Channels.Channel channel, InboundRequest request, Proof proof) {
     super(request, proof);
     this.cipher = cipher;
     this.channel = channel;
-    this.route = route;
+    this.route = proof.channelRoute().orElseThrow();
   }
 
   /**
@@ -52,7 +48,7 @@ final class InChannel extends Form implements Sealer {
       Channels channels, InboundRequest request, Proof proof, Optional<TeePublicKey> registered) {
     ChannelRoute route = proof.channelRoute().orElseThrow();
     Channels.Channel channel = channels.resume(proof, route.ticket().orElseThrow(), registered);
-    return new InChannel(channels.cipher(), channel, route, request, proof);
+    return new InChannel(channels.cipher(), channel, request, proof);
   }
 
   @Override
@@ -74,8 +70,7 @@ final class InChannel extends Form implements Sealer {
           ChannelRoute.EXPIRED,
           "the channel has expired, and the request was not executed: open a new channel");
     }
-    String context =
-        ChannelRoute.requestContext(route.method(), route.path(), proof.nonce(), proof.timestamp());
+    String context = proof.requestContext();
     try {
       byte[] sealed = Base64.getDecoder().decode(body.json().path(ChannelRoute.FIELD).asString(""));
       // Otherwise a value could be stored that callers without a channel can't write again.

@@ -54,12 +54,9 @@ sealed class InEnvelope extends Form {
 
   @Override
   ObjectNode sealSuccess(SealedBody sealed, JsonNode body, JsonNode response) {
-    return proof.kind() == CallerKind.PEER
-        ? sealForPeer(sealed, body, response)
-        : super.sealSuccess(sealed, body, response);
-  }
-
-  private ObjectNode sealForPeer(SealedBody sealed, JsonNode body, JsonNode response) {
+    if (proof.kind() != CallerKind.PEER) {
+      return super.sealSuccess(sealed, body, response);
+    }
     String field = Envelope.field(sealed.json());
     ObjectNode envelope =
         body.path(PackedBodies.ACCEPTED).booleanValue(false)
