@@ -4,10 +4,10 @@ import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.http.message.MissingRoute;
 import io.novakms.http.message.ResponseHeaders;
+import io.novakms.http.message.ResponseWriter;
 import io.novakms.model.KmsException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ record Answer(List<byte[]> pieces, int length) {
       response.setStatus(status);
       return json(Json.bytes(Errors.body(status)), request, response);
     }
-    return sized(captured.body().pieces(), captured.body().length(), request, response);
+    return new Answer(captured.body().pieces(), captured.body().length()).sized(request, response);
   }
 
   /** Returns the body of {@code result} in pieces. Unlike the other factories, sets no header. */
@@ -40,11 +40,6 @@ record Answer(List<byte[]> pieces, int length) {
       pieces.add(Arrays.copyOfRange(json, from, Math.min(json.length, from + HeldBytes.PIECE)));
     }
     return new Answer(pieces, json.length);
-  }
-
-  /** Sets the length of {@code response}, and returns what is to be sent. */
-  Answer sized(HttpServletRequest request, HttpServletResponse response) {
-    return sized(pieces, length, request, response);
   }
 
   /** That the request is refused with {@code status}, before anything else is done for it. */
@@ -59,11 +54,7 @@ record Answer(List<byte[]> pieces, int length) {
     response.reset();
     ResponseHeaders.set(request, response);
     Response reported = Errors.answer(why);
-    response.setStatus(reported.getStatus());
-    if (reported.getHeaderString(HttpHeaders.RETRY_AFTER) != null) {
-      response.setHeader(
-          HttpHeaders.RETRY_AFTER, reported.getHeaderString(HttpHeaders.RETRY_AFTER));
-    }
+    ResponseWriter.writeHead(reported, response);
     return json(Json.bytes(reported.getEntity()), request, response);
   }
 
@@ -75,11 +66,11 @@ record Answer(List<byte[]> pieces, int length) {
   private static Answer json(
       byte[] json, HttpServletRequest request, HttpServletResponse response) {
     response.setContentType(MediaType.APPLICATION_JSON);
-    return sized(List.of(json), json.length, request, response);
+    return new Answer(List.of(json), json.length).sized(request, response);
   }
 
-  private static Answer sized(
-      List<byte[]> pieces, int length, HttpServletRequest request, HttpServletResponse response) {
+  /** Sets the length of {@code response}, and returns what is to be sent. */
+  Answer sized(HttpServletRequest request, HttpServletResponse response) {
     if (isWithoutBody(request)) {
       if (length > 0) {
         response.setContentLength(length);
@@ -92,6 +83,6 @@ record Answer(List<byte[]> pieces, int length) {
         && status != HttpServletResponse.SC_NOT_MODIFIED) {
       response.setContentLength(length);
     }
-    return new Answer(pieces, length);
+    return this;
   }
 }

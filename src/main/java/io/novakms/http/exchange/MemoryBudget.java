@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -147,7 +148,7 @@ public class MemoryBudget {
     private final Set<Reservation> waitedFor = new LinkedHashSet<>();
 
     /** At a shared address, the newest short responses, which normally leave in one write. */
-    private final Set<Reservation> spared = new LinkedHashSet<>();
+    private final SequencedSet<Reservation> spared = new LinkedHashSet<>();
 
     private final CpuQueue cpu = new CpuQueue();
     private int requests;
@@ -162,9 +163,7 @@ public class MemoryBudget {
     void spare(Reservation request) {
       spared.add(request);
       if (spared.size() > MAX_SPARED) {
-        Reservation oldest = spared.iterator().next();
-        spared.remove(oldest);
-        waitedFor.add(oldest);
+        waitedFor.add(spared.removeFirst());
       }
     }
 
