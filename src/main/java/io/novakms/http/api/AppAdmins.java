@@ -24,33 +24,21 @@ import java.util.Set;
  * AdminList#KEY}, or its owner if a majority confirms that there is no such list.
  */
 @Dependent
-public class AppAdmins {
+public record AppAdmins(
+    AppOwners owners,
+    AppIds ids,
+    ConditionalWrites reads,
+    StoredValues values,
+    LiveSettings settings) {
   private static final String MALFORMED =
       "the value under the key "
           + AdminList.KEY
           + " is not a JSON array of addresses, so nobody is an admin until the app replaces or"
           + " deletes it";
 
-  private final AppOwners owners;
-  private final AppIds ids;
-  private final ConditionalWrites reads;
-  private final StoredValues values;
-  private final LiveSettings settings;
-
   /** Reads the list through {@code reads}, and the owner from {@code owners}. */
   @Inject
-  public AppAdmins(
-      AppOwners owners,
-      AppIds ids,
-      ConditionalWrites reads,
-      StoredValues values,
-      LiveSettings settings) {
-    this.settings = settings;
-    this.owners = owners;
-    this.ids = ids;
-    this.reads = reads;
-    this.values = values;
-  }
+  public AppAdmins {}
 
   /**
    * Returns only if {@code wallet} is an admin of {@code app}. The list is read consistently, so

@@ -59,7 +59,6 @@ public class AppData {
   private final ConditionalData conditional;
   private final KeyGuard guard;
   private final int maxValueBytes;
-  private final int maxResponseBytes;
 
   /**
    * The values in {@code store}, within the limits that are set; {@code writes} waits until other
@@ -83,13 +82,12 @@ public class AppData {
     this.store = store;
     this.values = values;
     this.writes = writes;
-    this.maxResponseBytes = config.http().exchange().maxResponseBytes();
     this.fresh = fresh;
     this.guard = guard;
     this.outdated = absent.outdated(writes::diskRefusals);
     this.steps =
         new DataSteps(writes, claims, fresh, absent, outdated, config.writes().timeout(), ticker);
-    this.lists = new KeyLists(store, repair, fresh, maxResponseBytes);
+    this.lists = new KeyLists(store, repair, fresh, config.http().exchange().maxResponseBytes());
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();
   }
@@ -116,7 +114,7 @@ public class AppData {
 
   /** Returns the size limit for the values of one batch, in bytes of JSON. */
   int maxResponseBytes() {
-    return maxResponseBytes;
+    return lists.maxPageBytes();
   }
 
   /**
@@ -369,11 +367,7 @@ public class AppData {
           conditional.deletion(request, deletion),
           heldBytes(request, deletion.key()),
           outcome ->
-              deleted(
-                  request,
-                  deletion,
-                  ConditionalData.deleted(deletion.conditions(), outcome)
-                      .orElseThrow(AppData::noValue)));
+              deleted(request, deletion, ConditionalData.deleted(deletion.conditions(), outcome)));
     }
     return deleteHere(
         request,
@@ -437,7 +431,7 @@ public class AppData {
     return store.under(request.secret().hash());
   }
 
-  private static KmsException noValue() {
+  static KmsException noValue() {
     return new KmsException(
         Kind.NOT_FOUND, "there is no value under this key: never written, deleted, or expired");
   }

@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import static io.novakms.model.BatchLimits.MAX_OPERATIONS;
 
 import io.novakms.audit.AuditEvent.Target;
-import io.novakms.diagnostics.Counts;
 import io.novakms.grant.Right;
 import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.Fields;
@@ -11,17 +10,14 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.SecretOperation;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.PolicyHash;
 import io.novakms.model.SecretName;
 import io.novakms.store.DataRecord;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -32,21 +28,15 @@ import tools.jackson.databind.node.ObjectNode;
  * under {@value SecretName#KEY_PREFIX}. Nothing here returns a value or reaches another key.
  */
 @Dependent
-public class AppSecrets {
+public record AppSecrets(AppData data, NodeMetrics metrics) {
   private static final int MAX_PAGE = 1_000;
 
   /** The JSON of a listed secret without its name, at most. */
   private static final int ENTRY_BYTES = 168;
 
-  private final AppData data;
-  private final Counts<SecretOperation> meters;
-
   /** Writes and lists through {@code data}. */
   @Inject
-  public AppSecrets(AppData data, NodeMetrics metrics) {
-    this.data = data;
-    this.meters = metrics.secrets();
-  }
+  public AppSecrets {}
 
   JsonNode set(AppRequest request) {
     Write write = new Write(request);
@@ -78,9 +68,8 @@ public class AppSecrets {
         entries.stream()
             .map(entry -> new Write(request.operation(entry, "secret.set", request::reserveTexts)))
             .toList();
-    List<Supplier<DataStep>> steps = new ArrayList<>();
-    writes.forEach(write -> steps.add(write::begin));
-    Iterator<Attempt<JsonNode>> attempts = data.steps().runAll(request, steps).iterator();
+    Iterator<Attempt<JsonNode>> attempts =
+        data.steps().runAll(request, writes, Write::begin).iterator();
 
     ObjectNode response = request.response();
     ArrayNode results = response.putArray("results");
@@ -133,8 +122,7 @@ public class AppSecrets {
     int count = Math.min(limit, MAX_PAGE);
     Optional<String> after = Optional.of(SecretName.KEY_PREFIX + fields.text("after", ""));
 
-    KeyLists.Keys listed =
-        data.lists().keys(request, SecretName.KEY_PREFIX, after, count + 1, ReadMode.DEFAULT);
+    KeyLists.Keys listed = data.lists().secrets(request, after, count + 1);
     List<String> found = listed.all();
     List<String> keys = found.subList(0, Math.min(count, found.size()));
     request.reserveTexts(keys.stream().mapToLong(key -> key.length() + ENTRY_BYTES).sum());
@@ -150,7 +138,7 @@ public class AppSecrets {
           .put("updated_at_ms", record.updatedAtMs())
           .put("expires_at_ms", record.ttlMs() == 0 ? null : record.expiresAtMs());
     }
-    meters.add(SecretOperation.LIST);
+    metrics.secrets().add(SecretOperation.LIST);
     return found.size() > count ? page.put("next", nameOf(keys.get(count - 1))) : page;
   }
 
@@ -162,17 +150,12 @@ public class AppSecrets {
   }
 
   private ObjectNode withName(AppRequest request, JsonNode response, SecretOperation counted) {
-    meters.add(counted);
+    metrics.secrets().add(counted);
     return ((ObjectNode) response).put("name", name(request.body()).text()).without("key");
   }
 
   private static SecretName name(JsonNode body) {
-    String text = new Fields(body).text("name");
-    try {
-      return new SecretName(text);
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'name' is invalid: " + e.getMessage(), e);
-    }
+    return Fields.parse(new Fields(body).text("name"), SecretName::new, "'name' is invalid: ");
   }
 
   private static String nameOf(String key) {

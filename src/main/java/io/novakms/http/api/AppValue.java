@@ -4,7 +4,6 @@ import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work.Unit;
-import io.novakms.http.message.ConflictException;
 import io.novakms.store.DataRecord;
 import java.util.Arrays;
 import java.util.Optional;
@@ -54,10 +53,5 @@ record AppValue(byte[] plain, long updatedAtMs, String version) {
   private static byte[] plain(AppRequest request, DataRecord record, StoredValues values) {
     request.work().add(Unit.BYTE, OPENING_BYTES + record.ciphertextBytes());
     return values.open(request.secret().keys().dataKey(request.app()), record.ciphertext());
-  }
-
-  /** That a request does not start from this value; {@code why} says what was wrong. */
-  ConflictException conflict(String why) {
-    return new ConflictException(why, version, updatedAtMs);
   }
 }

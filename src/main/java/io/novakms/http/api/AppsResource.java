@@ -2,7 +2,6 @@ package io.novakms.http.api;
 
 import io.novakms.grant.GrantToken;
 import io.novakms.grant.NotGrantedException;
-import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RequestGuard.Handler;
@@ -176,7 +175,7 @@ public class AppsResource {
           }
           return handler.answer(holder);
         };
-    return Deferral.defer(request, copy -> holders.answerApp(copy, action, ofApp));
+    return holders.deferApp(request, action, ofApp);
   }
 
   private static AppId app(String id) {

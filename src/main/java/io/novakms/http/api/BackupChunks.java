@@ -26,23 +26,13 @@ import tools.jackson.databind.node.ObjectNode;
  * begins a transfer. Only the first and the last chunk are audit events.
  */
 @Dependent
-public class BackupChunks {
+public record BackupChunks(
+    BackupTransfers transfers, BackupPreparation preparation, RemoteAdmin admin, Gate gate) {
   private static final int MAX_TRANSFER_CHARS = 64;
-
-  private final BackupTransfers transfers;
-  private final BackupPreparation preparation;
-  private final RemoteAdmin admin;
-  private final Gate gate;
 
   /** Transfers backups whether {@code gate} is open or not. */
   @Inject
-  public BackupChunks(
-      BackupTransfers transfers, BackupPreparation preparation, RemoteAdmin admin, Gate gate) {
-    this.transfers = transfers;
-    this.preparation = preparation;
-    this.admin = admin;
-    this.gate = gate;
-  }
+  public BackupChunks {}
 
   JsonNode download(OperatorRequest request) {
     Fields fields = new Fields(request.body());

@@ -124,13 +124,12 @@ record BatchOperations(AppData data, KeyOperations keys, NodeMetrics metrics) {
       // Together, so that the charges of one key share one write of its ledger.
       return keys.signAll(request, singles.stream().map(Single::request).toList());
     }
-    List<Supplier<DataStep>> operations = new ArrayList<>();
-    singles.forEach(one -> operations.add(() -> firstStep(one.operation(), one.request())));
-    return data.steps().runAll(request, operations);
+    return data.steps().runAll(request, singles, this::firstStep);
   }
 
-  private DataStep firstStep(BatchOperation operation, AppRequest request) {
-    return switch (operation) {
+  private DataStep firstStep(Single single) {
+    AppRequest request = single.request();
+    return switch (single.operation()) {
       case DERIVE -> new DataStep.Done(keys.derive(request));
       case PUBLIC_KEY ->
           request.fields().flag("usage")
@@ -158,18 +157,14 @@ record BatchOperations(AppData data, KeyOperations keys, NodeMetrics metrics) {
 
   /** Returns the result of one operation, and completes its event. */
   static ObjectNode result(Attempt<JsonNode> attempt, RequestAudit audit) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
     try {
-      JsonNode response = attempt.get();
+      ObjectNode response = (ObjectNode) attempt.get();
       audit.handled();
-      return result(Response.Status.OK.getStatusCode(), response);
+      return result.put(STATUS, Response.Status.OK.getStatusCode()).setAll(response);
     } catch (RuntimeException e) {
       audit.failed(e);
-      return result(Errors.answer(e).getStatus(), Errors.bodyInEnvelope(e));
+      return result.put(STATUS, Errors.answer(e).getStatus()).setAll(Errors.bodyInEnvelope(e));
     }
-  }
-
-  private static ObjectNode result(int status, JsonNode fields) {
-    ObjectNode result = JsonNodeFactory.instance.objectNode().put(STATUS, status);
-    return result.setAll((ObjectNode) fields);
   }
 }

@@ -5,15 +5,11 @@ import static io.novakms.model.KmsException.badRequest;
 
 import io.novakms.metrics.BatchOperation;
 import io.novakms.model.KmsException;
+import io.novakms.model.Word;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -21,12 +17,6 @@ import tools.jackson.databind.JsonNode;
  * its own fields, and fails on its own.
  */
 record BatchRequest(List<Entry> entries) {
-  private static final Set<BatchOperation> ON_STORED_KEYS =
-      EnumSet.of(BatchOperation.GET, BatchOperation.PUT, BatchOperation.DELETE);
-  private static final Map<String, BatchOperation> BY_WORD =
-      Stream.of(BatchOperation.values())
-          .collect(Collectors.toUnmodifiableMap(BatchOperation::word, Function.identity()));
-
   /**
    * One operation.
    *
@@ -63,7 +53,8 @@ record BatchRequest(List<Entry> entries) {
     }
     List<Entry> entries = new ArrayList<>();
     for (JsonNode entry : operations) {
-      BatchOperation operation = BY_WORD.get(entry.path("op").asString(""));
+      BatchOperation operation =
+          Word.find(BatchOperation.values(), entry.path("op").asString("")).orElse(null);
       if (operation == null) {
         throw badRequest(
             position(entries.size())
@@ -91,9 +82,9 @@ record BatchRequest(List<Entry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       String key = entry.body().path("key").stringValue(null);
-      if (key != null && ON_STORED_KEYS.contains(entry.operation())) {
+      if (key != null && (entry.operation() == BatchOperation.GET || isWrite(entry))) {
         Integer first = firstUse.putIfAbsent(key, i);
-        if (first != null && !(isRead(entry) && isRead(entries.get(first)))) {
+        if (first != null && (isWrite(entry) || isWrite(entries.get(first)))) {
           throw badRequest(
               "%s and %s use the same key, and one of them changes it: send them in separate batches"
                   .formatted(position(first), position(i)));
@@ -102,12 +93,8 @@ record BatchRequest(List<Entry> entries) {
     }
   }
 
-  private static boolean isRead(Entry entry) {
-    return entry.operation() == BatchOperation.GET;
-  }
-
   private static boolean isWrite(Entry entry) {
-    return ON_STORED_KEYS.contains(entry.operation()) && !isRead(entry);
+    return entry.operation() == BatchOperation.PUT || entry.operation() == BatchOperation.DELETE;
   }
 
   private static String position(int index) {

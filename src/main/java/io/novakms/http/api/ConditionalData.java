@@ -6,6 +6,7 @@ import io.novakms.grant.Right;
 import io.novakms.grant.Rights;
 import io.novakms.http.guard.AppRequest;
 import io.novakms.http.message.ConflictException;
+import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
@@ -176,9 +177,10 @@ record ConditionalData(
     }
     throw there.isPresent() || other.isEmpty()
         ? conflict(there, creates)
-        : other
-            .get()
-            .conflict("the stored private key has a different address: write that address");
+        : new ConflictException(
+            "the stored private key has a different address: write that address",
+            other.get().version(),
+            other.get().updatedAtMs());
   }
 
   /** Returns the response to a write whose {@code record} is at {@code replicas} members. */
@@ -211,14 +213,15 @@ record ConditionalData(
   }
 
   /**
-   * Returns how many members hold a deletion; empty if there was no value and no condition.
+   * Returns how many members hold a deletion.
    *
-   * @throws ConflictException if its condition did not hold
+   * @throws KmsException NOT_FOUND if there was no value and no condition; a {@link
+   *     ConflictException} if its condition did not hold
    */
-  static Optional<Integer> deleted(Preconditions conditions, Outcome outcome) {
+  static int deleted(Preconditions conditions, Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Written written -> Optional.of(written.replicas());
-      case Outcome _ when !conditions.isConditional() -> Optional.empty();
+      case Outcome.Written written -> written.replicas();
+      case Outcome _ when !conditions.isConditional() -> throw AppData.noValue();
       case Outcome.Refused earlier -> throw refused(earlier);
       case Outcome.Conflict(var present) -> throw conflict(present, false);
       case Outcome.Expired(var present) -> throw conflict(present, false);

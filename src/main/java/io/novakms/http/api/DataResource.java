@@ -52,9 +52,11 @@ public class DataResource {
   public Response get(@Context HttpServletRequest request) {
     return Deferral.defer(
         request,
-        copy ->
-            guard.answerAppWithoutBody(
-                copy, action(copy), authenticated -> listOrRead(authenticated, copy)));
+        copy -> {
+          KeyInUri uri = KeyInUri.of(copy);
+          return guard.answerAppWithoutBody(
+              copy, action(uri), authenticated -> listOrRead(authenticated, uri));
+        });
   }
 
   /** Reads the value whose key is in the path. The key may hold slashes. */
@@ -80,7 +82,7 @@ public class DataResource {
         request,
         "data.read",
         authenticated -> {
-          ReadInChannel read = new ReadInChannel(request, authenticated.body());
+          KeyInUri read = KeyInUri.inChannel(request, authenticated.fields());
           RouteTemplate.countAsGet(request, read.template());
           authenticated.audit().action(action(read));
           return listOrRead(authenticated, read);
@@ -90,28 +92,28 @@ public class DataResource {
   /** Writes a value. As many members as the write concern demands have it when it is answered. */
   @PUT
   public Response put(@Context HttpServletRequest request) {
-    return Deferral.defer(request, copy -> guard.answerApp(copy, "data.write", data::write));
+    return guard.deferApp(request, "data.write", data::write);
   }
 
   /** Deletes a value. */
   @DELETE
   public Response delete(@Context HttpServletRequest request) {
-    return Deferral.defer(request, copy -> guard.answerApp(copy, "data.delete", data::delete));
+    return guard.deferApp(request, "data.delete", data::delete);
   }
 
-  private static String action(HttpServletRequest request) {
-    return KeyInUri.isThere(request) ? "data.read" : "data.list";
+  private static String action(KeyInUri uri) {
+    return uri.namesKey() ? "data.read" : "data.list";
   }
 
-  private JsonNode listOrRead(AppRequest authenticated, HttpServletRequest request) {
-    ReadMode mode = KeyInUri.mode(request);
-    return KeyInUri.of(request)
+  private JsonNode listOrRead(AppRequest authenticated, KeyInUri uri) {
+    ReadMode mode = uri.mode();
+    return uri.key()
         .map(key -> data.read(authenticated, key, mode))
-        .orElseGet(() -> list(authenticated, request, mode));
+        .orElseGet(() -> list(authenticated, uri, mode));
   }
 
-  private JsonNode list(AppRequest authenticated, HttpServletRequest request, ReadMode mode) {
-    Optional<PageRequest> asked = PageRequest.of(request);
+  private JsonNode list(AppRequest authenticated, KeyInUri uri, ReadMode mode) {
+    Optional<PageRequest> asked = PageRequest.of(uri);
     if (asked.isEmpty()) {
       return data.lists().all(authenticated, mode);
     }

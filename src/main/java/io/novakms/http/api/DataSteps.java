@@ -33,19 +33,21 @@ record DataSteps(
 
   /** Runs the operation of a single request, and returns its response. */
   JsonNode run(AppRequest request, DataStep first) {
-    return runAll(request, List.of(() -> first)).get(0).get();
+    return runAll(request, List.of(first), Function.identity()).get(0).get();
   }
 
   /**
    * Runs operations on distinct keys. Their writes share one journal sync and one push, their reads
    * share their messages, and their claims share each round.
    *
-   * @param operations each yields its first step, or throws if the operation is invalid
+   * @param begin returns an operation's first step, or throws if the operation is invalid
    * @return the response or the failure of each operation, in the same order
    * @throws KmsException if too many requests are waiting. No operation has changed anything then
    */
-  List<Attempt<JsonNode>> runAll(AppRequest request, List<Supplier<DataStep>> operations) {
-    List<Progress> all = operations.stream().map(Progress::new).toList();
+  <T> List<Attempt<JsonNode>> runAll(
+      AppRequest request, List<T> operations, Function<T, DataStep> begin) {
+    List<Progress> all =
+        operations.stream().map(one -> new Progress(() -> begin.apply(one))).toList();
     if (all.stream().anyMatch(Progress::hasToWait)) {
       request.reserveWait();
     }
@@ -82,12 +84,12 @@ record DataSteps(
   private void readFresh(AppRequest request, List<Progress> all, ReadMode mode) {
     List<Progress> reads =
         all.stream()
-            .filter(one -> one.step instanceof DataStep.Fresh read && read.mode() == mode)
+            .filter(one -> one.step() instanceof DataStep.Fresh read && read.mode() == mode)
             .toList();
     if (reads.isEmpty()) {
       return;
     }
-    List<DataStep.Fresh> steps = reads.stream().map(one -> (DataStep.Fresh) one.step).toList();
+    List<DataStep.Fresh> steps = reads.stream().map(one -> (DataStep.Fresh) one.step()).toList();
     List<Attempt<FreshReads.Found>> results =
         fresh.readAll(mode.reader(request), steps.stream().map(DataStep.Fresh::key).toList());
     for (int i = 0; i < steps.size(); i++) {
@@ -108,12 +110,11 @@ record DataSteps(
       Class<S> kind,
       Function<List<S>, List<Attempt<R>>> perform,
       BiFunction<S, R, DataStep> next) {
-    List<Progress> waiting = all.stream().filter(one -> kind.isInstance(one.step)).toList();
+    List<Progress> waiting = all.stream().filter(one -> kind.isInstance(one.step())).toList();
     if (waiting.isEmpty()) {
       return;
     }
-    List<S> steps = new ArrayList<>();
-    waiting.forEach(one -> steps.add(kind.cast(one.step)));
+    List<S> steps = waiting.stream().map(one -> kind.cast(one.step())).toList();
     Attempt<List<Attempt<R>>> results = Attempt.of(() -> perform.apply(steps));
     for (int i = 0; i < steps.size(); i++) {
       int index = i;
@@ -136,8 +137,8 @@ record DataSteps(
       lastStart = now;
       if (isLate) {
         group.forEach(operation -> operation.advance(DataSteps::notStarted));
-      } else if (group.get(0).step instanceof DataStep.Alone alone) {
-        group.get(0).advance(() -> done(alone));
+      } else if (group.get(0).step() instanceof DataStep.Alone alone) {
+        group.get(0).advance(() -> new DataStep.Done(alone.work().get()));
       } else {
         share(
             group,
@@ -155,7 +156,7 @@ record DataSteps(
     List<List<Progress>> groups = new ArrayList<>();
     long bytes = 0;
     for (Progress operation : all) {
-      if (operation.step instanceof DataStep.Claim claim) {
+      if (operation.step() instanceof DataStep.Claim claim) {
         bytes += claim.heldBytes();
         if (groups.isEmpty() || bytes > MAX_HELD_BYTES) {
           groups.add(new ArrayList<>());
@@ -165,13 +166,9 @@ record DataSteps(
       }
     }
     all.stream()
-        .filter(operation -> operation.step instanceof DataStep.Alone)
+        .filter(operation -> operation.step() instanceof DataStep.Alone)
         .forEach(operation -> groups.add(List.of(operation)));
     return groups;
-  }
-
-  private static DataStep done(DataStep.Alone alone) {
-    return new DataStep.Done(alone.work().get());
   }
 
   private static DataStep notStarted() {
@@ -183,36 +180,33 @@ record DataSteps(
 
   /** How far one operation has come. It has either a next step or a failure. */
   private static final class Progress {
-    private DataStep step;
-    private RuntimeException failure;
+    private Attempt<DataStep> reached;
 
     Progress(Supplier<DataStep> first) {
       advance(first);
     }
 
     void advance(Supplier<DataStep> next) {
-      try {
-        step = next.get();
-      } catch (RuntimeException e) {
-        step = null;
-        failure = e;
-      }
+      reached = Attempt.of(next);
+    }
+
+    /** Returns the next step; null after a failure. */
+    DataStep step() {
+      return reached.result().orElse(null);
     }
 
     boolean hasToWait() {
-      return step != null && !(step instanceof DataStep.Done);
+      return step() != null && !(step() instanceof DataStep.Done);
     }
 
     boolean awaitsSharedStep() {
-      return step instanceof DataStep.Write
-          || step instanceof DataStep.Refresh
-          || step instanceof DataStep.Lookup;
+      return step() instanceof DataStep.Write
+          || step() instanceof DataStep.Refresh
+          || step() instanceof DataStep.Lookup;
     }
 
     Attempt<JsonNode> result() {
-      return step instanceof DataStep.Done done
-          ? Attempt.of(done::response)
-          : Attempt.failed(failure);
+      return Attempt.of(() -> ((DataStep.Done) reached.get()).response());
     }
   }
 }

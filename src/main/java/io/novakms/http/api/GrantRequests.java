@@ -9,7 +9,6 @@ import io.novakms.http.message.Fields;
 import io.novakms.keys.Grants;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretName;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -23,16 +22,12 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads an instance's request for a grant, and writes the response. */
 @Dependent
-public class GrantRequests {
+public record GrantRequests(Grants grants) {
   private static final String VALID = "valid_seconds";
-
-  private final Grants grants;
 
   /** Issues through {@code grants}. */
   @Inject
-  public GrantRequests(Grants grants) {
-    this.grants = grants;
-  }
+  public GrantRequests {}
 
   JsonNode issue(AppRequest request) {
     VerifiedSecret secret = request.secret();
@@ -55,12 +50,9 @@ public class GrantRequests {
 
   /** Returns the name of a grant, which has the form of a secret's. */
   static String name(Fields fields) {
-    try {
-      return new SecretName(fields.text("name")).text();
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(
-          Kind.BAD_REQUEST, "'name' must have the form of a secret's: " + e.getMessage(), e);
-    }
+    return Fields.parse(
+            fields.text("name"), SecretName::new, "'name' must have the form of a secret's: ")
+        .text();
   }
 
   private static Grant.Holder holder(Fields request) {
@@ -83,11 +75,7 @@ public class GrantRequests {
   }
 
   private static Rights rights(Fields fields) {
-    try {
-      return Rights.parse(fields.texts("allow"));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "in 'allow', " + e.getMessage(), e);
-    }
+    return Fields.parse(fields.texts("allow"), Rights::parse, "in 'allow', ");
   }
 
   private static Duration valid(Fields fields) {

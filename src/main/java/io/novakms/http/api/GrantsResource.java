@@ -1,7 +1,6 @@
 package io.novakms.http.api;
 
 import io.novakms.audit.AuditLog;
-import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.RequestGuard;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -46,8 +45,6 @@ public class GrantsResource {
   @POST
   @Path("revoke")
   public Response revoke(@Context HttpServletRequest request) {
-    return Deferral.defer(
-        request,
-        copy -> guard.answerApp(copy, "grant.revoke", listing.checkingName(locks::revoke)));
+    return guard.deferApp(request, "grant.revoke", listing.checkingName(locks::revoke));
   }
 }

@@ -9,7 +9,6 @@ import io.novakms.model.Attempt;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Budget;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -51,11 +50,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
         request.isInGrace()
             ? Collections.emptyIterator()
             : ledgers.charge(request.secret(), request.app(), spendings).iterator();
-    List<Attempt<JsonNode>> responses = new ArrayList<>();
-    for (Attempt<Withheld> signature : signatures) {
-      responses.add(Attempt.of(() -> release(signature.get(), charges)));
-    }
-    return responses;
+    return signatures.stream().map(one -> Attempt.of(() -> release(one.get(), charges))).toList();
   }
 
   private JsonNode release(Withheld signature, Iterator<Attempt<Map<String, BigInteger>>> charges) {

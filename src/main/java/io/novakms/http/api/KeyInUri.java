@@ -1,14 +1,17 @@
 package io.novakms.http.api;
 
 import static io.novakms.model.KmsException.badRequest;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import jakarta.servlet.http.HttpServletRequest;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The key that the URI of a read names: all that stands behind {@code /kms/data/}, or {@code
@@ -18,31 +21,64 @@ import java.util.Optional;
  * some decode {@code %2F}, drop a slash at the end, or resolve {@code ..}, and no two alike; so
  * what a server refuses by itself never gets here. A path may name every other key, a query every
  * key. The answer says which key was read, should a proxy have changed it on the way.
+ *
+ * @param query null if there is none
  */
-final class KeyInUri {
+record KeyInUri(String contextPath, String path, String query) {
   private static final String QUERY_NAME = "key";
   private static final String CONSISTENT = "consistent";
 
-  private KeyInUri() {}
+  /** Fits the longest prefix and the longest key of a list, with every byte percent-encoded. */
+  private static final int MAX_ROUTE_CHARS = 16_384;
+
+  /** Printable ASCII, in which every percent sign begins an octet. */
+  private static final Pattern ENCODED = Pattern.compile("(?:[!-$&-~]++|%\\p{XDigit}{2})*+");
+
+  /** Returns the URI of a GET. */
+  static KeyInUri of(HttpServletRequest request) {
+    return new KeyInUri(
+        request.getContextPath(), request.getRequestURI(), request.getQueryString());
+  }
 
   /**
-   * The key, decoded; empty where {@code request} names none.
+   * Returns the URI in the {@code plaintext} of {@code POST /kms/data}, which replaces a GET.
+   *
+   * @throws KmsException BAD_REQUEST if it is missing or too long
+   */
+  static KeyInUri inChannel(HttpServletRequest outer, Fields plaintext) {
+    String route = plaintext.text("route");
+    if (route.length() > MAX_ROUTE_CHARS) {
+      throw badRequest("'route' must not have more than " + MAX_ROUTE_CHARS + " characters");
+    }
+    String[] parts = route.split("\\?", 2);
+    return new KeyInUri(outer.getContextPath(), parts[0], parts.length > 1 ? parts[1] : null);
+  }
+
+  /** Returns the route under which the metrics count a GET of this URI. */
+  String template() {
+    return path.length() > contextPath.length() + DataResource.PATH.length() + 1
+        ? DataResource.BY_PATH
+        : DataResource.PATH;
+  }
+
+  /**
+   * The key, decoded; empty where the URI names none.
    *
    * @throws KmsException BAD_REQUEST where it is named twice, is malformed
    */
-  static Optional<String> of(HttpServletRequest request) {
-    Optional<String> inPath = inPath(request);
-    Optional<String> inQuery = inQuery(request, QUERY_NAME);
+  Optional<String> key() {
+    Optional<String> inPath = inPath();
+    Optional<String> inQuery = inQuery(QUERY_NAME);
     if (inPath.isPresent() && inQuery.isPresent()) {
       throw badRequest("the key is given both in the path and as ?key=: use only one of them");
     }
     return inPath.or(() -> inQuery);
   }
 
-  /** Whether {@code request} names a key, be it as it should or not. */
-  static boolean isThere(HttpServletRequest request) {
+  /** Whether the URI names a key, be it as it should or not. */
+  boolean namesKey() {
     try {
-      return of(request).isPresent();
+      return key().isPresent();
     } catch (KmsException e) {
       // It means to name one, and will be told what is wrong with it.
       return true;
@@ -50,25 +86,21 @@ final class KeyInUri {
   }
 
   /**
-   * Returns the mode that {@code request} asks for with {@code consistent}.
+   * Returns the mode that the query asks for with {@code consistent}.
    *
    * @throws KmsException BAD_REQUEST if that is neither true nor false, or is given twice
    */
-  static ReadMode mode(HttpServletRequest request) {
-    return inQuery(request, CONSISTENT).map(KeyInUri::mode).orElse(ReadMode.DEFAULT);
-  }
-
-  private static ReadMode mode(String consistent) {
-    return switch (consistent) {
+  ReadMode mode() {
+    return switch (inQuery(CONSISTENT).orElse(null)) {
+      case null -> ReadMode.DEFAULT;
       case "true" -> ReadMode.CONSISTENT;
       case "false" -> ReadMode.LOCAL;
       default -> throw badRequest("'consistent' has to be true or false");
     };
   }
 
-  private static Optional<String> inPath(HttpServletRequest request) {
-    String route = request.getContextPath() + DataResource.PATH;
-    String path = request.getRequestURI();
+  private Optional<String> inPath() {
+    String route = contextPath + DataResource.PATH;
     if (!path.startsWith(route)) {
       // Another spelling of the route, such as one with a matrix parameter: where it ends is open.
       throw ambiguous();
@@ -84,8 +116,7 @@ final class KeyInUri {
   }
 
   /** Returns the decoded query parameter {@code name}; empty if it is missing. */
-  static Optional<String> inQuery(HttpServletRequest request, String name) {
-    String query = request.getQueryString();
+  Optional<String> inQuery(String name) {
     if (query == null) {
       return Optional.empty();
     }
@@ -104,31 +135,17 @@ final class KeyInUri {
 
   /** Decodes percent signs strictly; in a {@code form}, a plus sign stands for a space. */
   private static String decoded(String text, boolean form) {
-    ByteBuffer bytes = ByteBuffer.allocate(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '%') {
-        bytes.put((byte) octet(text, i + 1));
-        i += 2;
-      } else if (c <= ' ' || c > '~') {
-        throw malformed();
-      } else {
-        bytes.put((byte) (form && c == '+' ? ' ' : c));
-      }
+    if (!ENCODED.matcher(text).matches()) {
+      throw malformed();
     }
+    String escaped = form ? text : text.replace("+", "%2B");
+    // As Latin-1 first, because URLDecoder would replace invalid UTF-8 instead of refusing it.
+    byte[] octets = URLDecoder.decode(escaped, ISO_8859_1).getBytes(ISO_8859_1);
     try {
-      return StandardCharsets.UTF_8.newDecoder().decode(bytes.flip()).toString();
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(octets)).toString();
     } catch (CharacterCodingException e) {
       throw malformed();
     }
-  }
-
-  private static int octet(String text, int from) {
-    boolean isThere = from + 1 < text.length();
-    if (!isThere || !text.substring(from, from + 2).chars().allMatch(HexFormat::isHexDigit)) {
-      throw malformed();
-    }
-    return HexFormat.fromHexDigits(text, from, from + 2);
   }
 
   private static KmsException ambiguous() {
@@ -137,5 +154,10 @@ final class KeyInUri {
 
   private static KmsException malformed() {
     return badRequest("the path and the query must be UTF-8 with percent-encoding");
+  }
+
+  @Override
+  public String toString() {
+    return "KeyInUri[path and query hidden]";
   }
 }

@@ -38,7 +38,8 @@ import tools.jackson.databind.node.ObjectNode;
  * cluster's operators.
  */
 @Dependent
-public class KeyListing {
+public record KeyListing(
+    UsePoll poll, KeyLocks locks, AppData data, StoredValues values, AppAdmins admins) {
   private static final int MAX_SECRETS = 1_000;
 
   private static final Comparator<UsedName> ORDER =
@@ -48,36 +49,16 @@ public class KeyListing {
           .thenComparing(UsedName::algorithm, Comparator.comparing(Optional::toString))
           .thenComparing(UsedName::policy, Comparator.comparing(Optional::toString));
 
-  private final UsePoll poll;
-  private final KeyLocks locks;
-  private final AppData data;
-  private final StoredValues values;
-  private final AppAdmins admins;
-
   /** Asks the members through {@code poll}, and lists the secrets through {@code data}. */
   @Inject
-  public KeyListing(
-      UsePoll poll, KeyLocks locks, AppData data, StoredValues values, AppAdmins admins) {
-    this.poll = poll;
-    this.locks = locks;
-    this.data = data;
-    this.values = values;
-    this.admins = admins;
-  }
+  public KeyListing {}
 
   JsonNode list(AppRequest request) {
     AppId app = request.app();
     request.require(Right.Kind.INSPECT, "");
     request.reserveWait();
     AppLocks appLocks = locks.read(request.secret(), app);
-    KeyLists.Keys secrets =
-        data.lists()
-            .keys(
-                request,
-                SecretName.KEY_PREFIX,
-                Optional.empty(),
-                MAX_SECRETS + 1,
-                ReadMode.DEFAULT);
+    KeyLists.Keys secrets = data.lists().secrets(request, Optional.empty(), MAX_SECRETS + 1);
     List<DataRecord> stored =
         data.lists().records(request, secrets.all().stream().limit(MAX_SECRETS).toList());
     UseReport report = poll.of(request.secret(), app);

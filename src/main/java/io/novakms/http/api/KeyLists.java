@@ -7,6 +7,7 @@ import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.SecretName;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.KeyText;
@@ -121,6 +122,11 @@ record KeyLists(DataStore store, Repair repair, FreshReads fresh, int maxPageByt
         return new Keys(own, listed.isComplete(), listed.isFresh());
       }
     }
+  }
+
+  /** Returns the first {@code limit} keys of secrets that follow {@code after}. */
+  Keys secrets(AppRequest request, Optional<String> after, int limit) {
+    return keys(request, SecretName.KEY_PREFIX, after, limit, ReadMode.DEFAULT);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.metrics.NodeMetrics;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -57,31 +56,27 @@ public class KmsResource {
   @POST
   @Path("public-key")
   public Response publicKey(@Context HttpServletRequest request) {
-    return defer(request, "public_key", keys::publicKey);
+    return guard.deferApp(request, "public_key", keys::publicKey);
   }
 
   /** Signs with a key of the app that nobody is ever given, in the same way on every node. */
   @POST
   @Path("sign")
   public Response sign(@Context HttpServletRequest request) {
-    return defer(request, "sign", keys::sign);
+    return guard.deferApp(request, "sign", keys::sign);
   }
 
   /** Returns the key for a new message, or for the one with the request's salt. */
   @POST
   @Path("message-key")
   public Response messageKey(@Context HttpServletRequest request) {
-    return defer(request, "message_key", messageKeys::answer);
+    return guard.deferApp(request, "message_key", messageKeys::answer);
   }
 
   /** Executes up to 100 operations under one proof. Each succeeds or fails on its own. */
   @POST
   @Path("batch")
   public Response batch(@Context HttpServletRequest request) {
-    return defer(request, "batch", batches::execute);
-  }
-
-  private Response defer(HttpServletRequest request, String action, RequestGuard.Handler handler) {
-    return Deferral.defer(request, copy -> guard.answerApp(copy, action, handler));
+    return guard.deferApp(request, "batch", batches::execute);
   }
 }

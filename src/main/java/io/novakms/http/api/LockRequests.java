@@ -28,30 +28,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Lists, sets and lifts an app's locks for its admins, its owner and the cluster's operators. */
 @Dependent
-public class LockRequests {
+public record LockRequests(KeyLocks locks, AppAdmins admins, AppData data, StoredValues values) {
   /** The longest path with the longest context, and the colon between them. */
   private static final int MAX_NAME_BYTES = 2 * DeriveRequest.MAX_TEXT_BYTES + 1;
 
   private static final int PAGE = 1_000;
 
-  private final KeyLocks locks;
-  private final AppAdmins admins;
-  private final AppData data;
-  private final StoredValues values;
-
   /** Changes {@code locks}, and reads the app's secrets through {@code data}. */
   @Inject
-  public LockRequests(KeyLocks locks, AppAdmins admins, AppData data, StoredValues values) {
-    this.locks = locks;
-    this.admins = admins;
-    this.data = data;
-    this.values = values;
-  }
+  public LockRequests {}
 
   JsonNode list(AppRequest request) {
     request.require(Right.Kind.INSPECT, "");
@@ -174,8 +163,7 @@ public class LockRequests {
     List<String> names = new ArrayList<>();
     Optional<String> after = Optional.empty();
     while (true) {
-      KeyLists.Keys page =
-          data.lists().keys(request, SecretName.KEY_PREFIX, after, PAGE, ReadMode.DEFAULT);
+      KeyLists.Keys page = data.lists().secrets(request, after, PAGE);
       if (!page.isComplete()) {
         throw new UndecidedException(
             "this node may lack some of the app's secrets: try again, or try another node");
@@ -224,8 +212,7 @@ public class LockRequests {
 
   private static ObjectNode response(AppRequest request, Changed changed) {
     ObjectNode response = response(request, changed.locks());
-    ArrayNode pending = response.putArray("pending");
-    changed.pending().forEach(member -> pending.add(member.address()));
+    changed.pending().stream().map(Wallet::address).forEach(response.putArray("pending")::add);
     return response;
   }
 

@@ -1,7 +1,6 @@
 package io.novakms.http.api;
 
 import io.novakms.model.KmsException;
-import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -23,10 +22,10 @@ record PageRequest(String prefix, Optional<String> after, int limit) {
    * @return empty if the query has none of the three parameters
    * @throws KmsException BAD_REQUEST if a parameter is malformed, repeated or out of range
    */
-  static Optional<PageRequest> of(HttpServletRequest request) {
-    Optional<String> prefix = KeyInUri.inQuery(request, "prefix");
-    Optional<String> after = KeyInUri.inQuery(request, "after");
-    Optional<String> limit = KeyInUri.inQuery(request, "limit");
+  static Optional<PageRequest> of(KeyInUri uri) {
+    Optional<String> prefix = uri.inQuery("prefix");
+    Optional<String> after = uri.inQuery("after");
+    Optional<String> limit = uri.inQuery("limit");
     if (prefix.isEmpty() && after.isEmpty() && limit.isEmpty()) {
       return Optional.empty();
     }

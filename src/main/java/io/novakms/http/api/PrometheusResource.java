@@ -28,13 +28,11 @@ public class PrometheusResource {
 
   private final NodeMetrics metrics;
   private final ScrapeAccess access;
-  private final boolean enabled;
 
   /** For the container's proxy, which calls no method of it. */
   public PrometheusResource() {
     this.metrics = null;
     this.access = null;
-    this.enabled = false;
   }
 
   /** A resource that shows {@code metrics}. */
@@ -42,13 +40,12 @@ public class PrometheusResource {
   public PrometheusResource(NodeMetrics metrics, KmsConfig config, ClientAddressResolver clients) {
     this.metrics = metrics;
     this.access = new ScrapeAccess(config.metrics(), clients);
-    this.enabled = config.metrics().enabled();
   }
 
   /** The metrics now. Nothing is asked of anyone for it. */
   @GET
   public Response scrape(@Context HttpServletRequest request, @Context HttpHeaders headers) {
-    if (!enabled) {
+    if (!access.settings().enabled()) {
       throw new NotFoundException();
     }
     access.require(new InboundRequest(request));

@@ -8,7 +8,6 @@ import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
-import io.novakms.node.ClusterSnapshot;
 import io.novakms.node.GateSnapshot;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.NodeSnapshot;
@@ -158,7 +157,7 @@ public final class StatusResponse {
         .with("total_instances", peers + members.unknown().size() + (now.isOperator() ? 1 : 0))
         .with("rejected_instances", members.rejected().size())
         .with("unusable_members", byAddress(members.unusable()))
-        .with("peers_seen", peers > PeerDetails.MAX_SEEN ? null : seen(now.cluster()))
+        .with("peers_seen", peers > PeerDetails.MAX_SEEN ? null : seen(now.cluster().peers()))
         .with("lives", incarnations.size() > PeerDetails.MAX_SEEN ? null : byAddress(incarnations))
         .with("attestations", byAddress(proofs(now)));
   }
@@ -173,11 +172,9 @@ public final class StatusResponse {
     return facts;
   }
 
-  private static List<Wallet> seen(ClusterSnapshot cluster) {
-    return cluster.peers().stream()
-        .filter(PeerSnapshot::isSeen)
-        .map(peer -> peer.peer().wallet())
-        .toList();
+  /** Returns the wallets of the {@code peers} that this node sees. */
+  public static List<Wallet> seen(List<PeerSnapshot> peers) {
+    return peers.stream().filter(PeerSnapshot::isSeen).map(peer -> peer.peer().wallet()).toList();
   }
 
   /** What members proved of the programs that they run. */

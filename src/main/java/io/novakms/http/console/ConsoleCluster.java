@@ -3,6 +3,7 @@ package io.novakms.http.console;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.BuildVersion;
 import io.novakms.http.api.Facts;
+import io.novakms.http.api.StatusResponse;
 import io.novakms.http.message.DisplayText;
 import io.novakms.model.Wallet;
 import io.novakms.node.NodeSnapshot;
@@ -58,7 +59,7 @@ public final class ConsoleCluster {
       places.put(peers.get(i).peer().wallet(), i + 1);
     }
     List<Facts> members = new ArrayList<>();
-    members.add(self(now, seenHere(peers, places)).with("verdict", verdict));
+    members.add(self(now, places(StatusResponse.seen(peers), places)).with("verdict", verdict));
     peers.forEach(peer -> members.add(peer(now, peer, places)));
     return members;
   }
@@ -151,12 +152,6 @@ public final class ConsoleCluster {
             failure.flatMap(any -> progress.failureDetail()).map(DisplayText::text))
         .with("back_off_until", progress.backOffUntil())
         .with("rejected", progress.recordsRejected());
-  }
-
-  private static List<Integer> seenHere(List<PeerSnapshot> peers, Map<Wallet, Integer> places) {
-    return places(
-        peers.stream().filter(PeerSnapshot::isSeen).map(peer -> peer.peer().wallet()).toList(),
-        places);
   }
 
   private static List<Integer> places(Collection<Wallet> wallets, Map<Wallet, Integer> places) {

@@ -11,6 +11,7 @@ import io.novakms.audit.Actor;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.Proof;
 import io.novakms.auth.RateLimits;
+import io.novakms.http.exchange.Deferral;
 import io.novakms.http.guard.CallerPolicies.Known;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.AppLoads;
@@ -77,6 +78,11 @@ public class RequestGuard {
    */
   public Response answerApp(HttpServletRequest request, String action, Handler handler) {
     return audited(request, action, AcceptedForms.ENVELOPE_OR_CHANNEL, handler);
+  }
+
+  /** As {@link #answerApp}, for a route that may wait; see {@link Deferral}. */
+  public Response deferApp(HttpServletRequest request, String action, Handler handler) {
+    return Deferral.defer(request, copy -> answerApp(copy, action, handler));
   }
 
   /** As {@link #answerApp}, for a route that exists only in channels. */

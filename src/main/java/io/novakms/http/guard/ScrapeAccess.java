@@ -17,17 +17,9 @@ import java.util.List;
  * it is not, its origin is unknown, and it is refused: a proxy on the same machine would otherwise
  * make every caller local.
  */
-public final class ScrapeAccess {
+public record ScrapeAccess(KmsConfig.Metrics settings, ClientAddressResolver clients) {
   private static final String BEARER = "Bearer ";
   private static final List<String> PASSED_ON = List.of("X-Forwarded-For", "Forwarded", "Via");
-
-  private final KmsConfig.Metrics settings;
-  private final ClientAddressResolver clients;
-
-  public ScrapeAccess(KmsConfig.Metrics settings, ClientAddressResolver clients) {
-    this.settings = settings;
-    this.clients = clients;
-  }
 
   /**
    * Lets {@code request} pass.

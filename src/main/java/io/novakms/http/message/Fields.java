@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
@@ -104,6 +105,17 @@ public final class Fields {
       return key;
     } catch (IllegalArgumentException e) {
       throw badRequest(e.getMessage());
+    }
+  }
+
+  /**
+   * Parses a field's {@code value}. A refusal has the parser's own message behind {@code prefix}.
+   */
+  public static <V, T> T parse(V value, Function<V, T> parser, String prefix) {
+    try {
+      return parser.apply(value);
+    } catch (IllegalArgumentException e) {
+      throw new KmsException(Kind.BAD_REQUEST, prefix + e.getMessage(), e);
     }
   }
 

@@ -19,7 +19,7 @@ class KeyInUriFuzzTest {
     String query = data.consumeBoolean() ? data.consumeString(60) : null;
     String key = data.consumeRemainingAsString();
     try {
-      Optional<String> named = KeyInUri.of(request("/kms/data" + path, query));
+      Optional<String> named = KeyInUri.of(request("/kms/data" + path, query)).key();
       if (query == null && (path.isEmpty() || path.equals("/"))) {
         assertThat(named).isEmpty();
       }
@@ -28,7 +28,7 @@ class KeyInUriFuzzTest {
     }
     if (StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
       String encoded = URLEncoder.encode(key, StandardCharsets.UTF_8);
-      assertThat(KeyInUri.of(request("/kms/data", "key=" + encoded))).contains(key);
+      assertThat(KeyInUri.of(request("/kms/data", "key=" + encoded)).key()).contains(key);
     }
   }
 
