@@ -3,11 +3,10 @@ package io.novakms.config;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import org.bouncycastle.crypto.digests.KeccakDigest;
+import org.bouncycastle.jcajce.provider.digest.Keccak;
 
 /** The checksum that the case of an address's letters is (EIP-55). */
 public final class Eip55 {
-  private static final int BITS = 256;
   private static final int UPPER_FROM = 8;
 
   private Eip55() {}
@@ -27,10 +26,7 @@ public final class Eip55 {
 
   /** Returns 40 lower-case hex digits in the case of their checksum. */
   static String checksummed(String lower) {
-    KeccakDigest keccak = new KeccakDigest(BITS);
-    keccak.update(lower.getBytes(StandardCharsets.US_ASCII), 0, lower.length());
-    byte[] hash = new byte[BITS / Byte.SIZE];
-    keccak.doFinal(hash, 0);
+    byte[] hash = new Keccak.Digest256().digest(lower.getBytes(StandardCharsets.US_ASCII));
     StringBuilder sum = new StringBuilder();
     for (int i = 0; i < lower.length(); i++) {
       int nibble = (hash[i / 2] >> (i % 2 == 0 ? 4 : 0)) & 0xf;

@@ -64,16 +64,11 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
   }
 
   private static SensitiveText basic(String userInfo) {
-    int colon = userInfo.indexOf(':');
-    String user = colon < 0 ? userInfo : userInfo.substring(0, colon);
-    String password = colon < 0 ? "" : userInfo.substring(colon + 1);
-    byte[] both = (decoded(user) + ":" + decoded(password)).getBytes(StandardCharsets.UTF_8);
+    String typed = userInfo.contains(":") ? userInfo : userInfo + ":";
+    String encoded = LONE_PERCENT.matcher(typed).replaceAll("%25").replace("+", "%2B");
+    byte[] both =
+        URLDecoder.decode(encoded, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
     return new SensitiveText("Basic " + Base64.getEncoder().encodeToString(both));
-  }
-
-  private static String decoded(String text) {
-    String encoded = LONE_PERCENT.matcher(text).replaceAll("%25").replace("+", "%2B");
-    return URLDecoder.decode(encoded, StandardCharsets.UTF_8);
   }
 
   @Override

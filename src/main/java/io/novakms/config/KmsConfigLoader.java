@@ -16,29 +16,25 @@ import org.eclipse.microprofile.config.Config;
 public final class KmsConfigLoader {
   private KmsConfigLoader() {}
 
-  /** Reads {@code server}, in which an empty value hides weaker sources. */
-  public static LoadedConfig load(Config server) {
-    return load(server, EmptyValues.HIDE);
-  }
-
   /**
-   * Reads {@code server}, and the file in {@code KMS_NODE_DIR}.
+   * Reads {@code server}, in which an empty value hides weaker sources, and the file in {@code
+   * KMS_NODE_DIR}.
    *
    * @throws ConfigException with every fault at once
    */
-  public static LoadedConfig load(Config server, EmptyValues empty) {
-    return load(server, empty, values -> List.of());
+  public static LoadedConfig load(Config server) {
+    return load(server, EmptyValues.HIDE, values -> List.of());
   }
 
   /**
-   * Like {@link #load(Config, EmptyValues)}, for a node that starts in an application server on
-   * this machine. Its operator must have made the {@linkplain RequiredChoices required choices}.
+   * Like {@link #load(Config)}, for a node that starts in an application server on this machine.
+   * Its operator must have made the {@linkplain RequiredChoices required choices}.
    */
   public static LoadedConfig loadForServer(Config server, EmptyValues empty) {
     return load(server, empty, RequiredChoices::missingIn);
   }
 
-  private static LoadedConfig load(
+  static LoadedConfig load(
       Config server, EmptyValues empty, Function<SettingValues, List<ConfigError>> choices) {
     Sources config = NodeFileChoice.addTo(Sources.of(server, empty));
     Reading reading = Reading.of(config);

@@ -2,14 +2,12 @@ package io.novakms.config;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
-import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * One block of a PEM file (RFC 7468). Whatever is around the blocks counts for nothing, be it a
@@ -24,6 +22,7 @@ public record Pem(String label, byte[] der) {
   private static final Pattern FOREIGN = Pattern.compile("[^A-Za-z0-9+/=: \\r\\n-]");
 
   private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]+-----");
+  private static final int LINE_CHARS = 64;
 
   /**
    * The blocks in {@code file}, in order; none where it is no PEM.
@@ -50,12 +49,7 @@ public record Pem(String label, byte[] der) {
 
   /** The block as text, with a line end behind each of its lines. */
   public String text() {
-    StringWriter text = new StringWriter();
-    try (PemWriter writer = new PemWriter(text)) {
-      writer.writeObject(new PemObject(label, der));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return text.toString().replace("\r\n", "\n");
+    String lines = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(der);
+    return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
   }
 }

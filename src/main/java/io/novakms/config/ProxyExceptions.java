@@ -112,11 +112,9 @@ public record ProxyExceptions(List<String> entries) {
     }
 
     boolean isThisMachine() {
-      return address.map(InetAddress::isLoopbackAddress).orElseGet(this::isLocalName);
-    }
-
-    private boolean isLocalName() {
-      return LOCALHOST.matcher(name).matches();
+      return address
+          .map(InetAddress::isLoopbackAddress)
+          .orElseGet(() -> LOCALHOST.matcher(name).matches());
     }
   }
 }

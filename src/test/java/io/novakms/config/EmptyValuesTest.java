@@ -105,6 +105,7 @@ class EmptyValuesTest {
                 new PropertiesConfigSource(sources.get(1), "environment", 300),
                 new PropertiesConfigSource(sources.get(3), "server", 100))
             .build(),
-        empty);
+        empty,
+        values -> List.of());
   }
 }
