@@ -1,7 +1,6 @@
 package io.novakms.crypto;
 
 import java.math.BigInteger;
-import java.util.Arrays;
 import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
@@ -9,9 +8,11 @@ import org.bouncycastle.crypto.params.ECDomainParameters;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
+import org.bouncycastle.crypto.signers.PlainDSAEncoding;
 import org.bouncycastle.math.ec.ECAlgorithms;
 import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
+import org.bouncycastle.util.Arrays;
 import org.bouncycastle.util.BigIntegers;
 
 /** {@link Secp256k1} by Bouncy Castle: pure Java, some twenty times slower than the C library. */
@@ -19,11 +20,6 @@ final class BouncyCastleSecp256k1 implements Secp256k1 {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256k1");
   private static final ECDomainParameters DOMAIN = new ECDomainParameters(CURVE);
   private static final BigInteger N = CURVE.getN();
-
-  @Override
-  public String name() {
-    return "Bouncy Castle secp256k1";
-  }
 
   @Override
   public byte[] publicKey(byte[] privateKey) {
@@ -38,9 +34,7 @@ final class BouncyCastleSecp256k1 implements Secp256k1 {
     signer.init(true, new ECPrivateKeyParameters(d, DOMAIN));
     BigInteger[] rs = signer.generateSignature(hash);
     BigInteger lowS = rs[1].min(N.subtract(rs[1]));
-    byte[] signature = new byte[2 * SCALAR_BYTES];
-    BigIntegers.asUnsignedByteArray(rs[0], signature, 0, SCALAR_BYTES);
-    BigIntegers.asUnsignedByteArray(lowS, signature, SCALAR_BYTES, SCALAR_BYTES);
+    byte[] signature = PlainDSAEncoding.INSTANCE.encode(N, rs[0], lowS);
     return new WalletSignature(signature, yParity(hash, rs[0], lowS, d));
   }
 
@@ -56,9 +50,8 @@ final class BouncyCastleSecp256k1 implements Secp256k1 {
   public byte[] recover(byte[] hash, byte[] signature, int yParity) {
     BigInteger r = new BigInteger(1, Arrays.copyOf(signature, SCALAR_BYTES));
     BigInteger s = new BigInteger(1, Arrays.copyOfRange(signature, SCALAR_BYTES, 2 * SCALAR_BYTES));
-    byte[] compressed = new byte[1 + SCALAR_BYTES];
-    compressed[0] = (byte) (2 + yParity);
-    System.arraycopy(signature, 0, compressed, 1, SCALAR_BYTES);
+    byte[] compressed =
+        Arrays.prepend(Arrays.copyOf(signature, SCALAR_BYTES), (byte) (2 + yParity));
     // Throws IllegalArgumentException where r is the x coordinate of no point.
     ECPoint point = CURVE.getCurve().decodePoint(compressed);
     BigInteger inverse = BigIntegers.modOddInverse(N, r);

@@ -48,7 +48,7 @@ public final class CanonicalJson {
     try (JsonGenerator to = WRITER.createGenerator(utf8)) {
       write(json, to);
     } catch (JacksonIOException e) {
-      throw refused("a string contains an unpaired surrogate");
+      throw KmsException.badRequest("a string contains an unpaired surrogate");
     }
   }
 
@@ -69,13 +69,13 @@ public final class CanonicalJson {
       case STRING -> to.writeString(json.stringValue(null));
       case BOOLEAN, NULL -> to.writeRawValue(json.asString("null"));
       case NUMBER -> writeNumber(json, to);
-      default -> throw refused("a value is not of a JSON type");
+      default -> throw KmsException.badRequest("a value is not of a JSON type");
     }
   }
 
   private static void writeNumber(JsonNode number, JsonGenerator to) {
     if (!number.isIntegralNumber()) {
-      throw refused("numbers in a signed body must be whole");
+      throw KmsException.badRequest("numbers in a signed body must be whole");
     }
     to.writeNumber(number.asString(""));
   }
@@ -95,9 +95,5 @@ public final class CanonicalJson {
       }
     }
     return a.length() - b.length();
-  }
-
-  private static KmsException refused(String why) {
-    return KmsException.badRequest(why);
   }
 }

@@ -119,7 +119,7 @@ public final class CryptoProviders {
 
   /** The library for secp256k1. */
   public String secp256k1Name() {
-    return secp256k1.name();
+    return isSecp256k1Native() ? "libsecp256k1" : "Bouncy Castle secp256k1";
   }
 
   /** Whether that library is native code, which is many times faster. */
@@ -187,15 +187,12 @@ public final class CryptoProviders {
     }
   }
 
-  private static CryptoProviders withJdk() {
-    return new CryptoProviders(
-        Optional.empty(),
-        firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
-        new SecureRandom());
-  }
-
   private static final class QuickToLoad {
-    static final CryptoProviders INSTANCE = withJdk();
+    static final CryptoProviders INSTANCE =
+        new CryptoProviders(
+            Optional.empty(),
+            firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
+            new SecureRandom());
   }
 
   /** Loaded on first use, once: a library can be loaded once by one class loader. */

@@ -1,11 +1,9 @@
 package io.novakms.crypto;
 
-import org.bouncycastle.crypto.digests.KeccakDigest;
+import org.bouncycastle.jcajce.provider.digest.Keccak.Digest256;
 
 /** Keccak-256 with the padding of Ethereum, which is not that of SHA3-256. */
 public final class Keccak {
-  private static final int BITS = 256;
-
   private Keccak() {}
 
   /**
@@ -14,12 +12,10 @@ public final class Keccak {
    * @return 32 bytes
    */
   public static byte[] hash(byte[]... parts) {
-    KeccakDigest digest = new KeccakDigest(BITS);
+    Digest256 digest = new Digest256();
     for (byte[] part : parts) {
-      digest.update(part, 0, part.length);
+      digest.update(part);
     }
-    byte[] hash = new byte[BITS / Byte.SIZE];
-    digest.doFinal(hash, 0);
-    return hash;
+    return digest.digest();
   }
 }

@@ -68,11 +68,6 @@ final class LibSecp256k1 implements Secp256k1 {
   }
 
   @Override
-  public String name() {
-    return "libsecp256k1";
-  }
-
-  @Override
   public byte[] publicKey(byte[] privateKey) {
     try {
       return withoutPrefix(library.pubkeyCreate(privateKey));

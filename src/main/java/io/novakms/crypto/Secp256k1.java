@@ -8,9 +8,6 @@ interface Secp256k1 {
   /** Length of a public key without the leading 4: x and y. */
   int POINT_BYTES = 64;
 
-  /** The library's name, for the log. */
-  String name();
-
   /**
    * The public key of {@code privateKey}.
    *

@@ -2,7 +2,7 @@ package io.novakms.crypto;
 
 import io.novakms.model.Hex;
 import java.math.BigInteger;
-import java.util.Arrays;
+import org.bouncycastle.util.Arrays;
 
 /**
  * An ECDSA signature on secp256k1 with which its signer can be recovered. r and s are in range. s
@@ -56,16 +56,12 @@ public record WalletSignature(byte[] rs, int yParity) {
    * 27 and 28.
    */
   public String hex() {
-    byte[] bytes = Arrays.copyOf(rs, BYTES);
-    bytes[BYTES - 1] = (byte) yParity;
-    return Hex.encodePrefixed(bytes);
+    return Hex.encodePrefixed(Arrays.append(rs, (byte) yParity));
   }
 
   /** r, s and v, v 27 or 28: as transactions and contracts take it. */
   public byte[] bytes() {
-    byte[] bytes = Arrays.copyOf(rs, BYTES);
-    bytes[BYTES - 1] = (byte) (V_OFFSET + yParity);
-    return bytes;
+    return Arrays.append(rs, (byte) (V_OFFSET + yParity));
   }
 
   /** Whether s is in the lower half, as a transaction needs it (EIP-2). */
