@@ -1,6 +1,7 @@
 package io.novakms.model;
 
 import java.math.BigInteger;
+import java.util.regex.Pattern;
 
 /**
  * The number of an app in {@code NovaAppRegistry}: a {@code uint256}, so from 0 to 2^256 - 1. Id 0
@@ -12,7 +13,7 @@ public record AppId(BigInteger value) {
   /** The id under which the cluster derives its own keys. */
   public static final AppId CLUSTER = of(0);
 
-  private static final int MAX_DIGITS = 78;
+  private static final Pattern DECIMAL = Pattern.compile("[0-9]{1,78}");
 
   /** Checks the range of {@code uint256}. */
   public AppId {
@@ -32,10 +33,7 @@ public record AppId(BigInteger value) {
    * @throws IllegalArgumentException where it is none, or out of range
    */
   public static AppId parse(String decimal) {
-    if (decimal == null
-        || decimal.isEmpty()
-        || decimal.length() > MAX_DIGITS
-        || !decimal.chars().allMatch(c -> c >= '0' && c <= '9')) {
+    if (decimal == null || !DECIMAL.matcher(decimal).matches()) {
       throw new IllegalArgumentException("an app id must be a decimal number");
     }
     return new AppId(new BigInteger(decimal));

@@ -1,7 +1,5 @@
 package io.novakms.model;
 
-import java.util.Locale;
-
 /**
  * A 503 for a request that has changed nothing, with a reason that clients can act on. Its code is
  * the usual {@code service_unavailable}, which released clients know.
@@ -10,7 +8,7 @@ public final class NotServedException extends KmsException {
   private static final long serialVersionUID = 1L;
 
   /** The values of the error's member {@code reason}. */
-  public enum Why {
+  public enum Why implements Word {
     /** The node is in its grace period, so other nodes will probably refuse the request too. */
     CHAIN_UNREACHABLE,
     /** The node's newest block is too old to decide the request, so another node may serve it. */
@@ -27,6 +25,6 @@ public final class NotServedException extends KmsException {
 
   /** Returns the reason as the error's body has it. */
   public String reason() {
-    return why.name().toLowerCase(Locale.ROOT);
+    return why.word();
   }
 }
