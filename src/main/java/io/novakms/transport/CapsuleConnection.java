@@ -127,17 +127,13 @@ final class CapsuleConnection {
         };
     watch.timeout(millisUntil(end), TimeUnit.MILLISECONDS);
     watch.enter();
-    IOException failure = null;
     try {
       socket.getOutputStream().write(request);
-    } catch (IOException e) {
-      failure = e;
-    }
-    if (watch.exit()) {
-      throw new InterruptedIOException("the request was not taken in time");
-    }
-    if (failure != null) {
-      throw failure;
+    } finally {
+      // If the watch has closed the socket, the time-out is the cause of any failure.
+      if (watch.exit()) {
+        throw new InterruptedIOException("the request was not taken in time");
+      }
     }
   }
 

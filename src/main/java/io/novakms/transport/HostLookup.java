@@ -22,6 +22,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import okhttp3.Dns;
 
 /**
  * Looks up a host for a connection, and gives its addresses only where the policy accepts every one
@@ -29,18 +30,11 @@ import java.util.concurrent.TimeoutException;
  * thread per host, of a separate executor, and its callers for the time-out only.
  */
 final class HostLookup {
-  /** Asks a name server; blocks. */
-  @FunctionalInterface
-  interface Resolver {
-    /** Every address of {@code host}. */
-    List<InetAddress> resolve(String host) throws UnknownHostException;
-  }
-
   private static final int THREADS = 256;
   private static final int IDLE_SECONDS = 30;
 
   private final UrlPolicy policy;
-  private final Resolver resolver;
+  private final Dns resolver;
   private final Executor executor;
   private final Duration timeout;
   private final ConcurrentMap<String, CompletableFuture<List<InetAddress>>> pending =
@@ -52,7 +46,7 @@ final class HostLookup {
    * @param executor runs the resolver, one task for each host at a time
    * @param timeout how long a caller waits
    */
-  HostLookup(UrlPolicy policy, Resolver resolver, Executor executor, Duration timeout) {
+  HostLookup(UrlPolicy policy, Dns resolver, Executor executor, Duration timeout) {
     this.policy = policy;
     this.resolver = resolver;
     this.executor = executor;
@@ -115,7 +109,7 @@ final class HostLookup {
 
   private List<InetAddress> resolve(String host) {
     try {
-      return resolver.resolve(host);
+      return resolver.lookup(host);
     } catch (UnknownHostException e) {
       throw new CompletionException(e);
     } finally {

@@ -27,6 +27,7 @@ import okhttp3.Call;
 import okhttp3.Callback;
 import okhttp3.ConnectionPool;
 import okhttp3.Dispatcher;
+import okhttp3.Dns;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
@@ -65,8 +66,7 @@ public final class PeerHttpClient implements PeerHttp {
    */
   public static PeerHttpClient open(
       Outbound outbound, KmsConfig.Peers settings, UrlPolicy policy, Scheduler scheduler) {
-    return open(
-        outbound, settings, policy, host -> List.of(InetAddress.getAllByName(host)), scheduler);
+    return open(outbound, settings, policy, Dns.SYSTEM, scheduler);
   }
 
   /** Opens a client that connects to this machine, whatever the host of a URL is. */
@@ -81,7 +81,7 @@ public final class PeerHttpClient implements PeerHttp {
       Outbound outbound,
       KmsConfig.Peers settings,
       UrlPolicy policy,
-      HostLookup.Resolver resolver,
+      Dns resolver,
       Scheduler scheduler) {
     ExecutorService threads = HostLookup.threads();
     HostLookup lookup = new HostLookup(policy, resolver, threads, settings.connectTimeout());

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import okhttp3.Dns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ class HostLookupTest {
     AtomicInteger calls = new AtomicInteger();
     HostLookup rebinding =
         lookup(
-            host -> addresses(calls.getAndIncrement() == 0 ? "1.1.1.1" : "127.0.0.1").resolve(host),
+            host -> addresses(calls.getAndIncrement() == 0 ? "1.1.1.1" : "127.0.0.1").lookup(host),
             PLENTY);
 
     rebinding.addresses(NODE);
@@ -120,7 +121,7 @@ class HostLookupTest {
   void hungLookupDelaysNoOtherHost() throws Exception {
     HostLookup lookup =
         lookup(
-            host -> host.equals("hung.example") ? hang(host) : addresses("1.1.1.1").resolve(host),
+            host -> host.equals("hung.example") ? hang(host) : addresses("1.1.1.1").lookup(host),
             PLENTY);
 
     Future<List<InetAddress>> hung = threads.submit(() -> lookup.addresses(HUNG));
@@ -147,12 +148,12 @@ class HostLookupTest {
             });
   }
 
-  private HostLookup lookup(HostLookup.Resolver resolver, Duration timeout) {
+  private HostLookup lookup(Dns resolver, Duration timeout) {
     return new HostLookup(
         policy,
         host -> {
           asked.incrementAndGet();
-          return resolver.resolve(host);
+          return resolver.lookup(host);
         },
         threads,
         timeout);
@@ -160,10 +161,10 @@ class HostLookupTest {
 
   private List<InetAddress> hang(String host) throws UnknownHostException {
     nameServerAnswers.join();
-    return addresses("1.1.1.1").resolve(host);
+    return addresses("1.1.1.1").lookup(host);
   }
 
-  private static HostLookup.Resolver addresses(String... literals) {
+  private static Dns addresses(String... literals) {
     return host -> {
       InetAddress[] found = new InetAddress[literals.length];
       for (int i = 0; i < found.length; i++) {

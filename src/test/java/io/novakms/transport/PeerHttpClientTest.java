@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import okhttp3.Dns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -364,7 +365,7 @@ class PeerHttpClientTest {
     return TestParts.peerHttp(settings(), policy, TestParts.scheduler(executor));
   }
 
-  private PeerHttp open(HostLookup.Resolver resolver, int atOnce) {
+  private PeerHttp open(Dns resolver, int atOnce) {
     ExecutorService threads = HostLookup.threads();
     HostLookup lookup = new HostLookup(new UrlPolicy(false, true), resolver, threads, PLENTY);
     return new PeerHttpClient(

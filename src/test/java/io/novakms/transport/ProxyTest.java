@@ -45,6 +45,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
+import okhttp3.Dns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -361,7 +362,7 @@ class ProxyTest {
 
   private CompletableFuture<PeerHttp.Answer> ask(URI url, Egress egress, UrlPolicy policy) {
     ExecutorService lookupThreads = HostLookup.threads();
-    HostLookup.Resolver resolver =
+    Dns resolver =
         host -> {
           lookups.incrementAndGet();
           throw new UnknownHostException(host);
