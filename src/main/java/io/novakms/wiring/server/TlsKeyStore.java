@@ -18,7 +18,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
@@ -26,22 +25,6 @@ import javax.net.ssl.KeyManagerFactory;
 /** The key store with which the server answers TLS, a PKCS#12 or JKS file. */
 final class TlsKeyStore {
   private static final int MAX_BYTES = 8 << 20;
-
-  /** A signature algorithm for each type of key, whose name depends on its provider. */
-  private static final Map<String, String> SIGNATURES =
-      Map.of(
-          "RSA",
-          "SHA256withRSA",
-          "EC",
-          "SHA256withECDSA",
-          "ECDSA",
-          "SHA256withECDSA",
-          "EdDSA",
-          "EdDSA",
-          "Ed25519",
-          "Ed25519",
-          "Ed448",
-          "Ed448");
 
   private final Path path;
   private final char[] password;
@@ -163,7 +146,14 @@ final class TlsKeyStore {
   /** Returns false if the certificate's public key rejects a signature of {@code key}. */
   private static boolean belongTogether(PrivateKey key, X509Certificate certificate)
       throws GeneralSecurityException {
-    String algorithm = SIGNATURES.get(key.getAlgorithm());
+    // The name of a key's type depends on its provider.
+    String algorithm =
+        switch (key.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EC", "ECDSA" -> "SHA256withECDSA";
+          case "EdDSA", "Ed25519", "Ed448" -> key.getAlgorithm();
+          default -> null;
+        };
     if (algorithm == null) {
       return true;
     }
