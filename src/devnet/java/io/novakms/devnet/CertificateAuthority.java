@@ -1,6 +1,7 @@
 package io.novakms.devnet;
 
 import io.novakms.cli.setup.DevelopmentCa;
+import io.novakms.cli.setup.TlsIdentity;
 import io.novakms.config.Pem;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +31,7 @@ public final class CertificateAuthority {
 
   private static final Duration LIFETIME = Duration.ofDays(30);
 
-  private final DevelopmentCa authority = DevelopmentCa.inMemory();
+  private final DevelopmentCa authority = DevelopmentCa.inMemory("CN=Nova KMS development CA");
   private final X509Certificate certificate = authority.certificate();
   private final Path file;
 
@@ -81,8 +82,7 @@ public final class CertificateAuthority {
   /** Writes {@code front.key} and {@code front.pem}, its certificate for {@code hosts}. */
   public void issueToFront(Path directory, String... hosts) throws IOException {
     try {
-      KeyStore.PrivateKeyEntry entry =
-          authority.issueEntry(List.of(hosts), Instant.now().plus(LIFETIME));
+      KeyStore.PrivateKeyEntry entry = newEntry(List.of(hosts), Instant.now().plus(LIFETIME));
       Files.writeString(
           directory.resolve("front.pem"),
           new Pem("CERTIFICATE", entry.getCertificate().getEncoded()).text());
@@ -158,8 +158,14 @@ public final class CertificateAuthority {
     store.load(null, null);
     store.setEntry(
         ALIAS,
-        authority.issueEntry(List.of(hosts), end),
+        newEntry(List.of(hosts), end),
         new KeyStore.PasswordProtection(PASSWORD.toCharArray()));
     return store;
+  }
+
+  private KeyStore.PrivateKeyEntry newEntry(List<String> hosts, Instant end) {
+    TlsIdentity issued = authority.issue(hosts, end);
+    return new KeyStore.PrivateKeyEntry(
+        issued.key(), new X509Certificate[] {issued.certificate(), certificate});
   }
 }

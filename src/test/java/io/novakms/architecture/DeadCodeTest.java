@@ -33,8 +33,6 @@ class DeadCodeTest {
           // Imitated nodes have no round trip to measure.
           "peer.PeerHttp$Answer.<init>(Head, byte[])",
           // The devnet and the tests share these stand-ins with the command.
-          "cli.setup.DevelopmentCa.inMemory()",
-          "cli.setup.DevelopmentCa.issueEntry(List, Instant)",
           "dev.DevCluster.apps()",
           "dev.DevCluster.node()",
           "dev.capsule.CapsuleEmulator.auxiliaryUrl()",

@@ -10,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -73,14 +72,9 @@ public final class DevelopmentCa {
         TlsIdentity.read(directory.resolve(CERTIFICATE), directory.resolve(KEY)));
   }
 
-  /** Creates an authority whose key is only in memory. */
-  public static DevelopmentCa inMemory() {
-    return new DevelopmentCa(create(NAME));
-  }
-
-  /** Creates an authority for the one certificate of a cluster. Its key is only in memory. */
-  static DevelopmentCa forOneCluster() {
-    return new DevelopmentCa(create(new X500Principal("CN=Nova KMS cluster CA")));
+  /** Creates an authority with this distinguished name, whose key is only in memory. */
+  public static DevelopmentCa inMemory(String name) {
+    return new DevelopmentCa(create(new X500Principal(name)));
   }
 
   /** Returns a new key with a certificate for {@code host} that expires with the authority. */
@@ -104,13 +98,7 @@ public final class DevelopmentCa {
   }
 
   /** Returns a new key with a server certificate for {@code hosts} that expires at {@code end}. */
-  public KeyStore.PrivateKeyEntry issueEntry(List<String> hosts, Instant end) {
-    TlsIdentity issued = issue(hosts, end);
-    return new KeyStore.PrivateKeyEntry(
-        issued.key(), new X509Certificate[] {issued.certificate(), certificate()});
-  }
-
-  private TlsIdentity issue(List<String> hosts, Instant end) {
+  public TlsIdentity issue(List<String> hosts, Instant end) {
     try {
       KeyPair keys = newKeys();
       X509Certificate issuer = own.certificate();

@@ -128,7 +128,7 @@ record KubernetesDirectory(Path path, Path manifests, String images) {
 
   /** The authority's key is not saved, so it can never sign a second certificate. */
   private String newTlsSecret(PodSettings settings, String trusted) {
-    DevelopmentCa authority = DevelopmentCa.forOneCluster();
+    DevelopmentCa authority = DevelopmentCa.inMemory("CN=Nova KMS cluster CA");
     String authorities = authority.certificatePem() + trusted;
     create(DevelopmentCa.CERTIFICATE, authorities);
     TlsIdentity tls = authority.issueForLifetime("*." + settings.get(PodSettings.DOMAIN));

@@ -13,7 +13,6 @@ import io.novakms.tool.ToolFiles;
 import io.novakms.wiring.server.RunNote;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,8 +138,6 @@ final class NodeDirectory {
   }
 
   static String newPassword() {
-    byte[] random = new byte[PASSWORD_BYTES];
-    new SecureRandom().nextBytes(random);
-    return Hex.encode(random);
+    return Hex.encode(CryptoProviders.available().randomBytes(PASSWORD_BYTES));
   }
 }

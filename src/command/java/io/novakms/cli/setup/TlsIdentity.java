@@ -31,7 +31,7 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 
 /** A private key and its certificate chain, the key's own certificate first. */
-final class TlsIdentity {
+public final class TlsIdentity {
   /** The alias under which the server looks for its key. */
   static final String ALIAS = "nova-kms";
 
@@ -68,11 +68,11 @@ final class TlsIdentity {
     return this;
   }
 
-  PrivateKey key() {
+  public PrivateKey key() {
     return key;
   }
 
-  X509Certificate certificate() {
+  public X509Certificate certificate() {
     return chain.get(0);
   }
 
