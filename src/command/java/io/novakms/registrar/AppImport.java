@@ -1,7 +1,6 @@
 package io.novakms.registrar;
 
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.AppExport.App;
 import io.novakms.registry.AppRecord;
@@ -52,7 +51,7 @@ public record AppImport(Owner owner, AppExport export, Optional<AppId> formerKms
       steps.forEach(step -> owner.line("would", step));
     } else if (!steps.isEmpty()) {
       owner.agree(steps);
-      sendAll(plan);
+      Owner.resumably(() -> plan.changes().forEach(owner::send));
       requireMatch(plan(kms, wanted));
     }
     report(sends || steps.isEmpty());
@@ -133,14 +132,6 @@ public record AppImport(Owner owner, AppExport export, Optional<AppId> formerKms
             owner.warn("the dapp_contract of app " + id + " is not copied");
           }
         });
-  }
-
-  private void sendAll(ImportPlan plan) {
-    try {
-      plan.changes().forEach(owner::send);
-    } catch (KmsException e) {
-      throw Owner.resumable(e);
-    }
   }
 
   private static void requireMatch(ImportPlan rest) {

@@ -2,7 +2,6 @@ package io.novakms.registrar;
 
 import io.novakms.disk.Presence;
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.Account.Receipt;
 import io.novakms.registry.AppListing;
@@ -72,11 +71,7 @@ public record Deployment(
       owner.line("continuing", "an unfinished deployment; finished steps are not repeated");
     }
     owner.agree(changes);
-    try {
-      deploy(log);
-    } catch (KmsException e) {
-      throw Owner.resumable(e);
-    }
+    Owner.resumably(() -> deploy(log));
     log.delete();
   }
 

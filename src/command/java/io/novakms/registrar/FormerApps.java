@@ -28,6 +28,15 @@ final class FormerApps {
   /** An app that needs a remedy, and the reason. */
   record Kept(AppEntry app, String reason) {}
 
+  /**
+   * The result of a search.
+   *
+   * @param unchecked the apps for which no node proved that it accepts or refuses the former key
+   * @param doubt why {@code kept} may be incomplete
+   */
+  record Found(
+      List<Kept> kept, List<AppId> unchecked, List<String> notes, Optional<String> doubt) {}
+
   FormerApps(Owner owner, Optional<Wallet> former, Wallet receiver) {
     this.contracts = owner.contracts();
     this.kms = contracts.kmsApp().orElse(AppId.CLUSTER);
@@ -42,7 +51,7 @@ final class FormerApps {
   /**
    * Reads the apps, and asks {@code nodes} about them if there is the former owner's {@code key}.
    */
-  void find(Optional<WalletKey> key, AdminCheck nodes) {
+  Found find(Optional<WalletKey> key, AdminCheck nodes) {
     List<AppEntry> apps = contracts.apps();
     if (isPlatform) {
       findOnPlatform(apps);
@@ -62,24 +71,7 @@ final class FormerApps {
       }
       apps.forEach(app -> judge(app, Optional.ofNullable(accepted.get(app.id()))));
     }
-  }
-
-  List<Kept> kept() {
-    return kept;
-  }
-
-  /** Returns the apps for which no node proved that it accepts or refuses the former key. */
-  List<AppId> unchecked() {
-    return unchecked;
-  }
-
-  List<String> notes() {
-    return notes;
-  }
-
-  /** Returns why {@link #kept} may be incomplete. */
-  Optional<String> doubt() {
-    return doubt;
+    return new Found(kept, unchecked, notes, doubt);
   }
 
   /** There an app's owner has rights in the registry itself, whatever the nodes say. */

@@ -1,11 +1,8 @@
 package io.novakms.registrar;
 
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.util.List;
 import java.util.Optional;
@@ -17,21 +14,10 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * {@code transfer} and {@code accept}: hands the contracts, or one app, to another wallet. Both
  * send only what is still missing, so they are safe to repeat.
+ *
+ * @param nodes are asked about the key of a former owner
  */
-public final class Handover {
-  private final Owner owner;
-  private final ClusterSettings cluster;
-  private final OwnedContracts contracts;
-  private final HandoverReport report;
-
-  /** Prepares a handover, which asks {@code nodes} about the key of a former owner. */
-  public Handover(Owner owner, AdminCheck nodes) {
-    this.owner = owner;
-    this.cluster = owner.cluster();
-    this.contracts = owner.contracts();
-    this.report = new HandoverReport(owner, nodes);
-  }
-
+public record Handover(Owner owner, AdminCheck nodes) {
   /** Returns whether {@code result} is that of a handover that leaves rights to a former owner. */
   public static boolean isUnfinished(ObjectNode result) {
     return result.path("outcome").asString("").equals(HandoverReport.UNFINISHED);
@@ -39,13 +25,14 @@ public final class Handover {
 
   /** Gives {@code app} to {@code receiver}. Without an app, it offers both contracts. */
   public void transfer(Wallet receiver, Optional<AppId> app) {
-    if (List.of(Wallet.NOBODY, cluster.appRegistry(), cluster.kmsRegistry()).contains(receiver)) {
+    if (List.of(Wallet.NOBODY, owner.cluster().appRegistry(), owner.cluster().kmsRegistry())
+        .contains(receiver)) {
       throw new ToolException(
           "ADDRESS must be the new owner's wallet or multisig, and not zero or one of the"
               + " contracts. To withdraw an offer, use --cancel");
     }
     owner.requireUnpublishedKey(receiver);
-    if (contracts.isContract(receiver)) {
+    if (owner.contracts().isContract(receiver)) {
       owner.warn(
           receiver
               + " is a contract, such as a multisig, and can't sign requests to nodes. To set the"
@@ -72,7 +59,7 @@ public final class Handover {
           all);
     }
     boolean isSent = send(offered, Ownership::acceptance);
-    report.show(firstOwner(offered), receiver, !isSent);
+    report().show(firstOwner(offered), receiver, !isSent);
   }
 
   private void offer(Wallet receiver) {
@@ -85,7 +72,7 @@ public final class Handover {
       throw notTheOwner(all);
     }
     send(only(own, one -> !one.isOfferedTo(receiver)), one -> one.offer(receiver));
-    report.show(former, receiver, !own.isEmpty());
+    report().show(former, receiver, !own.isEmpty());
   }
 
   /** Withdraws the offers of {@link #transfer}. */
@@ -98,24 +85,24 @@ public final class Handover {
       throw notTheOwner(all);
     }
     if (send(own, Ownership::withdrawal)) {
-      report.showContracts();
+      report().showContracts();
     }
   }
 
   private void move(AppId app, Wallet receiver) {
-    AppListing listing = contracts.listing(app);
+    AppListing listing = owner.contracts().listing(app);
     String subject = AppBinding.describe(app, listing);
     owner.result().put("app_id", app.value()).put("owner", listing.owner().address());
     if (listing.owner().equals(receiver)) {
       owner.explain("done", "app " + app + " belongs to " + receiver + " already");
       return;
     }
-    if (!contracts.canMoveApps()) {
-      String remedy = String.join("\n", report.remedy());
+    if (!owner.contracts().canMoveApps()) {
+      String remedy = String.join("\n", report().remedy());
       throw new ToolException(
           "The owner of " + subject + " can't be changed here. Nothing was sent\n" + remedy);
     }
-    Wallet registry = cluster.appRegistry();
+    Wallet registry = owner.cluster().appRegistry();
     owner.requireOwns(registry);
     String data = OwnerCalls.transferApp(app, receiver);
     Change change = Change.call("give " + subject + " to " + receiver, registry, data);
@@ -127,12 +114,14 @@ public final class Handover {
     }
   }
 
+  private HandoverReport report() {
+    return new HandoverReport(owner, nodes);
+  }
+
+  /** Returns false if the changes were only printed. */
   private boolean send(List<Ownership> some, Function<Ownership, Change> change) {
-    try {
-      return owner.changeAll(some.stream().map(change).toList());
-    } catch (KmsException e) {
-      throw Owner.resumable(e);
-    }
+    Owner.resumably(() -> owner.changeAll(some.stream().map(change).toList()));
+    return some.isEmpty() || owner.hasKey();
   }
 
   private ToolException notTheOwner(List<Ownership> all) {

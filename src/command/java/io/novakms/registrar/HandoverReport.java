@@ -28,8 +28,7 @@ record HandoverReport(Owner owner, AdminCheck nodes) {
         showContracts().stream()
             .allMatch(one -> one.belongsTo(receiver) && one.offeredTo().isEmpty());
     Optional<WalletKey> formerKey = owner.key().filter(key -> !key.wallet().equals(receiver));
-    FormerApps apps = new FormerApps(owner, former, receiver);
-    apps.find(formerKey, nodes);
+    FormerApps.Found apps = new FormerApps(owner, former, receiver).find(formerKey, nodes);
     showApps(apps);
     if (isPending) {
       conclude("pending", "nothing changes until " + receiver + " accepts, with `registry accept`");
@@ -99,7 +98,7 @@ record HandoverReport(Owner owner, AdminCheck nodes) {
         "If you have no instance's keys, see docs/guide/departure.md#apps-that-did-not-follow");
   }
 
-  private void showApps(FormerApps apps) {
+  private void showApps(FormerApps.Found apps) {
     ArrayNode json = owner.result().putArray("remaining_apps");
     for (FormerApps.Kept kept : apps.kept()) {
       AppEntry app = kept.app();

@@ -157,10 +157,7 @@ final class ImportPlan {
   }
 
   private static String describe(AppId app, VersionListing version) {
-    String measured =
-        version.measurement().equals(NO_MEASUREMENT)
-            ? ""
-            : " with the measurement " + version.measurement();
+    String measured = version.isMeasured() ? " with the measurement " + version.measurement() : "";
     return Descriptions.of(version) + " of app " + app + measured;
   }
 

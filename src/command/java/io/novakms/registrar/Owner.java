@@ -208,10 +208,14 @@ public final class Owner implements AutoCloseable {
     return rpc.quantity(RpcCall.of("eth_getTransactionCount", wallet.address(), block));
   }
 
-  /** Returns {@code failure} of a command that continues if it is repeated, and says so. */
-  static KmsException resumable(KmsException failure) {
-    String message = failure.getMessage() + ". Run the same command again to continue";
-    return new KmsException(failure.kind(), message, failure);
+  /** Runs {@code steps} of a command that continues if it is repeated. A failure says so. */
+  static void resumably(Runnable steps) {
+    try {
+      steps.run();
+    } catch (KmsException e) {
+      String message = e.getMessage() + ". Run the same command again to continue";
+      throw new KmsException(e.kind(), message, e);
+    }
   }
 
   /**

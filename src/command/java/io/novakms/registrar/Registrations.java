@@ -73,7 +73,7 @@ public record Registrations(Owner owner, Optional<AppId> namedApp) {
   }
 
   private void requireUnusedName(String name) {
-    Optional<AppId> namesake = contracts().appNamed(name);
+    Optional<AppId> namesake = contracts().appsNamed(name).map(AppEntry::id).findFirst();
     if (namesake.isPresent()) {
       throw new ToolException(
           ("App " + namesake.get() + " is already called '" + name + "', and a new app would")
@@ -92,8 +92,8 @@ public record Registrations(Owner owner, Optional<AppId> namedApp) {
   /** Returns the app that an earlier run registered, if it still lacks its first version. */
   private Optional<AppId> unfinishedApp(String name) {
     Wallet wallet = contracts().owner(registry());
-    return contracts().apps().stream()
-        .filter(app -> app.listing().metadata().equals(name))
+    return contracts()
+        .appsNamed(name)
         .filter(app -> app.listing().owner().equals(wallet))
         .filter(app -> app.state().status() == AppStatus.ACTIVE)
         .filter(app -> app.state().latestVersionId().signum() == 0)

@@ -111,12 +111,9 @@ public final class OwnedContracts {
     return index < 0 ? Optional.empty() : Optional.of(BigInteger.valueOf(index + 1L));
   }
 
-  /** Returns the first app that is called {@code name}. */
-  public Optional<AppId> appNamed(String name) {
-    return apps().stream()
-        .filter(app -> app.listing().metadata().equals(name))
-        .map(AppEntry::id)
-        .findFirst();
+  /** Returns the apps that are called {@code name}, by their ids. */
+  public Stream<AppEntry> appsNamed(String name) {
+    return apps().stream().filter(app -> app.listing().metadata().equals(name));
   }
 
   /** Returns all apps. Both kinds of registry count their ids from one, without gaps. */
