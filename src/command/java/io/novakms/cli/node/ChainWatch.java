@@ -8,6 +8,7 @@ import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.rpc.ChainException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,61 +38,52 @@ final class ChainWatch {
 
   /** Waits until {@code condition} holds, and returns whether it does. */
   boolean await(String what, Supplier<Boolean> condition) {
-    return poll(
-        POLL,
-        () -> {
-          boolean holds = condition.get();
-          if (!holds) {
-            say(what);
-          }
-          return holds;
-        });
+    return poll(POLL, condition, holds -> holds, _ -> what).orElse(false);
   }
 
   /** Waits for a reading of the chain whose hash satisfies {@code wanted}; empty at the limit. */
   Optional<ChainSnapshot> awaitHash(String what, Predicate<Optional<SecretHash>> wanted) {
-    ChainSnapshot[] last = new ChainSnapshot[1];
-    boolean isFound =
-        await(
-            what,
-            () -> {
-              last[0] = nodes.read();
-              from(last[0].block().number());
-              return last[0].block().number() == newestBlock
-                  && last[0].hashAwaits().isEmpty()
-                  && wanted.test(last[0].masterSecretHash());
-            });
-    return isFound ? Optional.of(last[0]) : Optional.empty();
+    Predicate<ChainSnapshot> isFound =
+        chain ->
+            chain.block().number() == newestBlock
+                && chain.hashAwaits().isEmpty()
+                && wanted.test(chain.masterSecretHash());
+    return poll(POLL, this::read, isFound, _ -> what).filter(isFound);
+  }
+
+  private ChainSnapshot read() {
+    ChainSnapshot chain = nodes.read();
+    from(chain.block().number());
+    return chain;
   }
 
   /** Waits until the members of {@code chain} have moved to {@code generation}, or the limit. */
   RotationView awaitMembers(ChainSnapshot chain, int generation) {
-    RotationView[] last = new RotationView[1];
-    poll(
-        MEMBER_POLL,
-        () -> {
-          last[0] = new RotationView(ClusterView.of(chain, nodes).members());
-          int left = last[0].unfinished(generation).size();
-          if (left > 0) {
-            say("Waiting for " + left + " of " + last[0].members().size() + " members.");
-          }
-          return left == 0;
-        });
-    return last[0];
+    return poll(
+            MEMBER_POLL,
+            () -> new RotationView(ClusterView.of(chain, nodes).members()),
+            view -> view.unfinished(generation).isEmpty(),
+            view ->
+                "Waiting for %s of %s members."
+                    .formatted(view.unfinished(generation).size(), view.members().size()))
+        .orElseThrow();
   }
 
-  private boolean poll(Duration interval, Supplier<Boolean> isDone) {
+  /** Returns the last reading, which is not done at the limit; empty if every attempt failed. */
+  private <T> Optional<T> poll(
+      Duration interval, Supplier<T> read, Predicate<T> isDone, Function<T, String> obstacle) {
     long deadline = System.nanoTime() + nanosLeft;
+    Optional<T> last = Optional.empty();
     while (true) {
-      boolean done = false;
       try {
-        done = isDone.get();
+        last = Optional.of(read.get());
+        last.filter(isDone.negate()).map(obstacle).ifPresent(this::say);
       } catch (ChainException e) {
         say("Waiting for the chain: " + e.getMessage());
       }
       nanosLeft = Math.max(0, deadline - System.nanoTime());
-      if (done || nanosLeft == 0) {
-        return done;
+      if (last.filter(isDone).isPresent() || nanosLeft == 0) {
+        return last;
       }
       Wait.sleep(interval);
     }

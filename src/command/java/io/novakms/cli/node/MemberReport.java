@@ -157,11 +157,8 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns whether this node says that it cannot reach {@code other}. */
   boolean misses(Wallet other) {
-    JsonNode seen = status.at("/cluster/peers_seen");
-    return status.at("/cluster/unreachable_members").isArray()
-        ? LenientJson.texts(status.at("/cluster/unreachable_members"), "wallet")
-            .contains(other.address())
-        : seen.isArray() && !Json.texts(seen).contains(other.address());
+    return LenientJson.texts(status.at("/cluster/unreachable_members"), "wallet")
+        .contains(other.address());
   }
 
   /** Returns why this node declines to connect to {@code other}, in the words of its page. */

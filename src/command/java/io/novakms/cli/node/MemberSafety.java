@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.caller.CallException;
-import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.CommandException;
 import io.novakms.crypto.LenientJson;
@@ -31,8 +30,7 @@ record MemberSafety(String url, JsonNode report, String problem) {
     if (address.isEmpty() || !member.isRunning()) {
       return failed(member, member.trouble().orElse(member.state()));
     }
-    try (NodeAccess node =
-        new SignedAccess(address.get(), operator, new HttpTransport(authorities))) {
+    try (NodeAccess node = new SignedAccess(address.get(), operator, authorities)) {
       return new MemberSafety(member.url(), node.call(AdminOperation.CHECK_SAFETY), "");
     } catch (CallException e) {
       return failed(member, e.getMessage());

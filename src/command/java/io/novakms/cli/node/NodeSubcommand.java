@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import io.novakms.admin.AdminOperation;
 import io.novakms.caller.CallException;
-import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -128,7 +127,7 @@ abstract class NodeSubcommand extends Subcommand {
       throw new ToolException("Name the node with exactly one of --node, --dir and --jmx");
     }
     if (url != null) {
-      return new SignedAccess(address(), wallet.load(), new HttpTransport(cluster.authorities()));
+      return new SignedAccess(address(), wallet.load(), cluster.authorities());
     }
     if (directory != null) {
       return JmxAccess.in(directory, shell().environment(), this::password);

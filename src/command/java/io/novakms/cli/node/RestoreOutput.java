@@ -27,10 +27,9 @@ record RestoreOutput(Output output) {
 
   /** Prints the totals of a merge, and whether the other members have the records. */
   void merged(JsonNode report) {
-    String lost =
-        report.has("superseded") ? ", " + report.path("superseded") + " lost to newer ones" : "";
-    String text = "Restored %s records, %s new%s.";
-    output.line(text.formatted(report.path("records"), report.path("changed"), lost));
+    String text = "Restored %s records, %s new, %s lost to newer ones.";
+    output.line(
+        text.formatted(report.path("records"), report.path("changed"), report.path("superseded")));
     apps(report, "changed");
     // The final push's counts are left out, because most records are replicated during the merge.
     JsonNode delivery = report.path("delivery");

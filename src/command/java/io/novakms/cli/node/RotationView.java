@@ -151,8 +151,7 @@ record RotationView(List<MemberReport> members) {
       return Optional.of("does not have generation " + generation + " (" + state + ")");
     }
     // A node that is closed for another reason may not have looked at its journal yet.
-    boolean isDrained = member.at("/node/reason").asString("").equals("drained");
-    if (generationOf(member).isEmpty() || !member.isOpen() && !isDrained) {
+    if (generationOf(member).isEmpty() || !member.isOpenOrDrained()) {
       return Optional.of("is " + state);
     }
     return member.at(JOURNAL).asString("complete").equals("complete")

@@ -51,8 +51,7 @@ record RoundTrips(List<MemberReport> members) {
   }
 
   private static Optional<Long> millis(MemberReport from, MemberReport to) {
-    long reported =
-        from.status().at("/cluster/round_trip_ms").path(to.wallet().address()).asLong(-1);
-    return Optional.of(reported).filter(ms -> ms >= 0 && from.isRunning());
+    long reported = from.at("/cluster/round_trip_ms").path(to.wallet().address()).asLong(-1);
+    return Optional.of(reported).filter(ms -> ms >= 0);
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.caller.NodeCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.Wait;
 import io.novakms.crypto.WalletKey;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -24,8 +25,8 @@ final class SignedAccess implements NodeAccess {
   private final HttpTransport transport;
   private final NodeCaller caller;
 
-  SignedAccess(NodeAddress node, WalletKey wallet, HttpTransport transport) {
-    this.transport = transport;
+  SignedAccess(NodeAddress node, WalletKey wallet, Optional<Path> authorities) {
+    this.transport = new HttpTransport(authorities);
     this.caller = NodeCaller.asPerson(node, wallet, transport);
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.admin.AdminOperation;
-import io.novakms.caller.HttpTransport;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.TestShell.Result;
@@ -177,8 +176,7 @@ class AppDataCommandsTest {
     assertThat(result.err()).contains(why);
     WalletKey owner =
         WalletKey.of(Hex.decode(DevChain.OWNER_PRIVATE_KEY), CryptoProviders.available());
-    try (NodeAccess access =
-        new SignedAccess(node.address(), owner, new HttpTransport(Optional.empty()))) {
+    try (NodeAccess access = new SignedAccess(node.address(), owner, Optional.empty())) {
       ObjectNode request = Output.object().put("app", app.toString());
       assertThatThrownBy(() -> access.call(AdminOperation.DELETE_APP_DATA, request))
           .hasMessageContaining(why);
