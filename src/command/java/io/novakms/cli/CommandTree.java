@@ -21,6 +21,7 @@ import io.novakms.cli.setup.InitAppCommand;
 import io.novakms.cli.setup.InitCommand;
 import io.novakms.cli.setup.InitKubernetesCommand;
 import io.novakms.cli.setup.ServerCommand;
+import io.novakms.diagnostics.BuildVersion;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -70,6 +71,7 @@ final class CommandTree {
             .filter(branch -> args.length > 0 && nameOf(branch).equals(args[0]))
             .toList();
     CommandLine root = new CommandLine(new NovaKmsCommand(shell));
+    root.getCommandSpec().versionProvider(() -> new String[] {"nova-kms " + BuildVersion.VERSION});
     (named.isEmpty() ? BRANCHES : named).forEach(root::addSubcommand);
     return root;
   }

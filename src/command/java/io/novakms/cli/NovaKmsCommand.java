@@ -1,8 +1,6 @@
 package io.novakms.cli;
 
-import io.novakms.diagnostics.BuildVersion;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -11,7 +9,6 @@ import picocli.CommandLine.ScopeType;
 @Command(
     name = "nova-kms",
     description = "Runs, operates and uses Nova KMS.",
-    versionProvider = NovaKmsCommand.Version.class,
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})
 final class NovaKmsCommand {
   private final Shell shell;
@@ -56,13 +53,5 @@ final class NovaKmsCommand {
 
   Output output() {
     return new Output(shell, json);
-  }
-
-  /** Supplies the text of {@code --version}. */
-  static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      return new String[] {"nova-kms " + BuildVersion.VERSION};
-    }
   }
 }

@@ -7,7 +7,6 @@ import java.lang.invoke.MethodType;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,37 +20,32 @@ final class SignalHandlers {
   /** Calls {@code handler} with a signal's name, such as {@code TERM}, on a new thread. */
   SignalHandlers(Collection<String> names, Consumer<String> handler) {
     for (String name : names) {
-      asHandler(() -> handler.accept(name))
-          .flatMap(ours -> replace(name, ours))
-          .ifPresent(replaced -> former.put(name, replaced));
+      try {
+        former.put(name, JarLauncher.handle(name, asHandler(() -> handler.accept(name))));
+      } catch (ReflectiveOperationException e) {
+        // This platform has no such signal, or Java does not give it up.
+      }
     }
   }
 
   /** Puts the former handlers back. */
   void restore() {
-    former.forEach(SignalHandlers::replace);
-  }
-
-  private static Optional<Object> asHandler(Runnable action) {
     try {
-      MethodHandle run =
-          MethodHandles.publicLookup()
-              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
-              .bindTo(action);
-      return Optional.of(
-          MethodHandleProxies.asInterfaceInstance(
-              Class.forName(JarLauncher.SIGNAL_HANDLER),
-              MethodHandles.dropArguments(run, 0, Object.class)));
+      for (Map.Entry<String, Object> signal : former.entrySet()) {
+        JarLauncher.handle(signal.getKey(), signal.getValue());
+      }
     } catch (ReflectiveOperationException e) {
-      return Optional.empty();
+      // The same calls have succeeded in the constructor.
     }
   }
 
-  private static Optional<Object> replace(String name, Object handler) {
-    try {
-      return Optional.ofNullable(JarLauncher.handle(name, handler));
-    } catch (ReflectiveOperationException e) {
-      return Optional.empty();
-    }
+  private static Object asHandler(Runnable action) throws ReflectiveOperationException {
+    MethodHandle run =
+        MethodHandles.publicLookup()
+            .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+            .bindTo(action);
+    return MethodHandleProxies.asInterfaceInstance(
+        Class.forName(JarLauncher.SIGNAL_HANDLER),
+        MethodHandles.dropArguments(run, 0, Object.class));
   }
 }

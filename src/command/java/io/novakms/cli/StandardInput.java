@@ -3,6 +3,7 @@ package io.novakms.cli;
 import io.novakms.cli.prompt.Prompt;
 import io.novakms.cli.prompt.TerminalPrompt;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,9 +14,7 @@ import java.util.Optional;
 final class StandardInput {
   private static final Path FILE = Path.of("/dev/stdin");
 
-  /** {@code S_IFMT} and {@code S_IFCHR} of POSIX. */
-  private static final int TYPE_BITS = 0xf000;
-
+  /** {@code S_IFCHR} of POSIX. */
   private static final int CHARACTER_DEVICE = 0x2000;
 
   private StandardInput() {}
@@ -49,10 +48,6 @@ final class StandardInput {
 
   /** Scripts should not pay for loading the terminal's native library. */
   private static boolean isPipeOrFile() {
-    try {
-      return ((int) Files.getAttribute(FILE, "unix:mode") & TYPE_BITS) != CHARACTER_DEVICE;
-    } catch (IOException | UnsupportedOperationException e) {
-      return false;
-    }
+    return ToolFiles.typeOf(FILE).orElse(CHARACTER_DEVICE) != CHARACTER_DEVICE;
   }
 }

@@ -24,10 +24,10 @@ public record AttestationCheck(AttestationVerifier verifier) {
           + " node's record, and that its front passes all headers on";
 
   private static final String PATH = "/.well-known/attestation";
+  private static final String NO_PROOF = "the node did not prove which image it runs: ";
   private static final String OTHER_KEYS =
       "the node's proof is from an enclave whose keys are not the node's";
   private static final int NONCE_BYTES = 32;
-  private static final int NOT_FOUND = 404;
 
   /**
    * What a node has proven.
@@ -87,18 +87,11 @@ public record AttestationCheck(AttestationVerifier verifier) {
     byte[] nonce = CryptoProviders.available().randomBytes(NONCE_BYTES);
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("nonce", nonce);
     PeerHttp.Answer answer = node.postForContent(PATH, request);
-    if (answer.status() == NOT_FOUND) {
-      return Optional.empty();
-    }
-    if (answer.status() != PeerHttp.Head.OK) {
-      throw new ToolException(
-          "the node did not prove which image it runs: it answered with HTTP status "
-              + answer.status()
-              + RequestIds.label(answer.head()));
-    }
-    return Optional.of(
-        new Response(
-            verified(answer.body(), nonce, wallet), answer.head().header(EnclaveKey.HEADER)));
+    return NodeClient.unlessAbsent(answer, NO_PROOF + "it")
+        .map(
+            found ->
+                new Response(
+                    verified(found.body(), nonce, wallet), found.head().header(EnclaveKey.HEADER)));
   }
 
   private Attestation verified(byte[] document, byte[] nonce, Wallet wallet) {
@@ -106,7 +99,7 @@ public record AttestationCheck(AttestationVerifier verifier) {
     try {
       proven = verifier.verify(document);
     } catch (AttestationException e) {
-      throw new ToolException("the node did not prove which image it runs: " + e.getMessage());
+      throw new ToolException(NO_PROOF + e.getMessage());
     }
     if (proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isEmpty()) {
       throw new ToolException(

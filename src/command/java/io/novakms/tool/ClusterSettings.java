@@ -132,15 +132,6 @@ public final class ClusterSettings {
     return safeguards;
   }
 
-  /**
-   * Returns whether the file or the environment has {@code KMS_TRUST=strict}.
-   *
-   * @throws ToolException if either has an unknown level
-   */
-  public boolean isStrict() {
-    return safeguards.isStrict();
-  }
-
   private <T> T get(String name, Function<String, T> parser) {
     String text = values.get(name);
     if (text == null || text.isBlank()) {

@@ -1,6 +1,7 @@
 package io.novakms.tool;
 
 import static io.novakms.tool.Checks.parsed;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StrictJson;
@@ -31,6 +32,7 @@ public final class NodeClient {
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final Duration WHOLE = Duration.ofSeconds(30);
   private static final int MOST_BYTES = 2 << 20;
+  private static final int NOT_FOUND = 404;
 
   private final URI base;
   private final Optional<Path> authorities;
@@ -116,6 +118,19 @@ public final class NodeClient {
     } catch (IOException | KmsException e) {
       throw new ToolException(base + " did not answer with JSON: is it a node?");
     }
+  }
+
+  /**
+   * Returns a successful {@code response}, or nothing if its status is 404.
+   *
+   * @throws ToolException that begins with {@code subject}, for any other status
+   */
+  static Optional<PeerHttp.Answer> unlessAbsent(PeerHttp.Answer response, String subject) {
+    int status = response.status();
+    require(
+        status == PeerHttp.Head.OK || status == NOT_FOUND,
+        subject + " answered with HTTP status " + status + RequestIds.label(response.head()));
+    return status == NOT_FOUND ? Optional.empty() : Optional.of(response);
   }
 
   private PeerHttp.Answer send(PeerHttp.Request request) {

@@ -9,7 +9,6 @@ import io.novakms.crypto.Eip191;
 import io.novakms.model.Measurement;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
-import io.novakms.peer.PeerHttp;
 import java.math.BigInteger;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,8 +41,6 @@ public record OriginCheck(AttestationVerifier verifier, List<Measurement> images
       "Someone may have chosen this master secret. See 'Check where the secret came from' in"
           + " docs/guide/verify.md. To accept that risk, add "
           + WAIVER;
-
-  private static final int NOT_FOUND = 404;
 
   /** A place that may have records. */
   @FunctionalInterface
@@ -80,19 +77,10 @@ public record OriginCheck(AttestationVerifier verifier, List<Measurement> images
 
   /** Returns the source that asks {@code node}. A native node has no records. */
   public static Source at(NodeClient node) {
-    return hash -> {
-      PeerHttp.Answer response = node.getContent("/.well-known/secret-origin?hash=" + hash);
-      if (response.status() == NOT_FOUND) {
-        return Optional.empty();
-      }
-      if (response.status() != PeerHttp.Head.OK) {
-        throw new ToolException(
-            "a node answered with HTTP status "
-                + response.status()
-                + RequestIds.label(response.head()));
-      }
-      return OriginRecord.parse(node.json(response).body());
-    };
+    return hash ->
+        NodeClient.unlessAbsent(
+                node.getContent("/.well-known/secret-origin?hash=" + hash), "a node")
+            .flatMap(response -> OriginRecord.parse(node.json(response).body()));
   }
 
   /** Checks every generation of {@code subject} from the newest back to {@code oldest}. */

@@ -84,20 +84,15 @@ public record OwnerKeyFile(Path path, CryptoProviders crypto) {
   }
 
   private byte[] decrypted(String text, Supplier<char[]> password) {
-    WalletFile file;
     try {
-      file =
+      WalletFile file =
           JsonMappers.DEFAULT
               .readerFor(WalletFile.class)
               .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
               .readValue(text);
-    } catch (RuntimeException e) {
-      throw none();
-    }
-    if (file == null || file.getCrypto() == null) {
-      throw none();
-    }
-    try {
+      if (file == null || file.getCrypto() == null) {
+        throw none();
+      }
       ECKeyPair keys =
           ScryptMemory.of(file)
               .spendOn(path, () -> Wallet.decrypt(new String(password.get()), file));

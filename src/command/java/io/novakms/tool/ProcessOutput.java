@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * The standard output or error of this process. A closed pipe is not an error of this stream,
@@ -23,19 +24,15 @@ public final class ProcessOutput extends PrintStream {
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LAST_READ = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
-  private static final int FILE_TYPE_MASK = 0xf000;
   private static final int PIPE_TYPE = 0x1000;
   private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
   private final QuietPipe target;
 
   ProcessOutput(FileDescriptor descriptor) {
-    this(new QuietPipe(new FileOutputStream(descriptor)));
-  }
-
-  private ProcessOutput(QuietPipe target) {
-    super(target, true, StandardCharsets.UTF_8);
-    this.target = target;
+    QuietPipe pipe = new QuietPipe(new FileOutputStream(descriptor));
+    super(pipe, true, StandardCharsets.UTF_8);
+    this.target = pipe;
   }
 
   /** Makes both streams UTF-8 in every locale. A Windows console keeps its code page. */
@@ -75,7 +72,7 @@ public final class ProcessOutput extends PrintStream {
       return !isCutOff(out);
     }
     try {
-      if (isPipe()) {
+      if (ToolFiles.typeOf(STANDARD_OUTPUT).equals(OptionalInt.of(PIPE_TYPE))) {
         return deliverToPipe(out, last);
       }
       out.writeBytes(last);
@@ -110,14 +107,6 @@ public final class ProcessOutput extends PrintStream {
       Thread.sleep(POLL_INTERVAL.toMillis());
     }
     return pipe.available() == 0;
-  }
-
-  private static boolean isPipe() {
-    try {
-      return ((int) Files.getAttribute(STANDARD_OUTPUT, "unix:mode") & FILE_TYPE_MASK) == PIPE_TYPE;
-    } catch (IOException | UnsupportedOperationException e) {
-      return false;
-    }
   }
 
   /** Discards output after the reader of a pipe has left. */

@@ -6,6 +6,7 @@ import io.novakms.config.Spelling;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedText;
 import io.novakms.model.Wallet;
+import io.novakms.model.Word;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -127,7 +128,7 @@ public final class Safeguards {
       throw new ToolException(
           ("%s is %s in %s, but a settings file can't allow calls without a channel."
                   + " Remove it there, or set it in the environment too")
-              .formatted(ChannelUse.SETTING, saved.get().name().toLowerCase(Locale.ROOT), file));
+              .formatted(ChannelUse.SETTING, saved.get().word(), file));
     }
     return own.orElse(ChannelUse.REQUIRE);
   }
@@ -152,7 +153,7 @@ public final class Safeguards {
    *
    * @throws ToolException if a level is unknown, or if a misspelled name loses {@code strict}
    */
-  boolean isStrict() {
+  public boolean isStrict() {
     if (environment.isStrict() || file.isStrict()) {
       return true;
     }
@@ -182,7 +183,8 @@ public final class Safeguards {
 
     Optional<ChannelUse> channels() {
       String word = value(ChannelUse.SETTING);
-      Optional<ChannelUse> use = ChannelUse.parse(word);
+      Optional<ChannelUse> use =
+          Word.find(ChannelUse.values(), word.strip().toLowerCase(Locale.ROOT));
       if (use.isEmpty() && !word.isBlank()) {
         throw new ToolException(
             "%s in %s must be `prefer`, `require` or `off`, not %s"

@@ -12,6 +12,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 
 /** Reads and makes the files of a tool, and says in words why that fails. */
 public final class ToolFiles {
@@ -93,6 +94,15 @@ public final class ToolFiles {
       throw new ToolException(path + " already exists and was not changed");
     } catch (IOException e) {
       throw new ToolException(unwritable(path, e));
+    }
+  }
+
+  /** Returns the bits {@code S_IFMT} of the file's POSIX mode; empty if they can't be read. */
+  public static OptionalInt typeOf(Path path) {
+    try {
+      return OptionalInt.of((int) Files.getAttribute(path, "unix:mode") & 0xf000);
+    } catch (IOException | UnsupportedOperationException e) {
+      return OptionalInt.empty();
     }
   }
 

@@ -21,7 +21,7 @@ public enum UnnamedImage {
    * @throws ToolException if {@code settings} forbid such a command
    */
   public String warningUnder(ClusterSettings settings) {
-    if (settings.isStrict()) {
+    if (settings.safeguards().isStrict()) {
       throw new ToolException(
           "KMS_TRUST=strict requires --measurement with the cluster's enclave image. Without it, "
               + risk

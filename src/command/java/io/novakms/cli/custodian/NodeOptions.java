@@ -87,7 +87,7 @@ final class NodeOptions extends CommandPart {
         parsed(OriginCheck.IMAGES, originMeasurement, Measurements::image);
     boolean isRequired =
         !allowsUnprovenOrigin
-            && (earlier.isPresent() || running.isRequired() && settings().isStrict());
+            && (earlier.isPresent() || running.isRequired() && settings().safeguards().isStrict());
     List<Measurement> images = Stream.concat(running.wanted().stream(), earlier.stream()).toList();
     return new OriginProof(
         new OriginCheck(running.check().verifier(), images), isRequired, running.report());
