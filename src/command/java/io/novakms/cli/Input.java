@@ -51,9 +51,9 @@ public final class Input {
   public byte[] bytes(Path file, int maxBytes) {
     // A named pipe has no size, so the limit applies while reading.
     byte[] bytes = read(file, in -> in.readNBytes(maxBytes + 1));
-    if (bytes.length > maxBytes) {
-      throw new ToolException(nameOf(file) + " is longer than the limit of " + maxBytes + " bytes");
-    }
+    require(
+        bytes.length <= maxBytes,
+        nameOf(file) + " is longer than the limit of " + maxBytes + " bytes");
     return bytes;
   }
 
@@ -124,10 +124,9 @@ public final class Input {
       return new ByteArrayInputStream(
           typed(prompt.get(), question, Kind.FILE, MAX_TYPED_FILE_BYTES));
     }
-    if (isStandardInputUsed) {
-      throw new ToolException(
-          "Two inputs would come from standard input, which can be read only once. Name a file for one of them");
-    }
+    require(
+        !isStandardInputUsed,
+        "Two inputs would come from standard input, which can be read only once. Name a file for one of them");
     isStandardInputUsed = true;
     return shell.in();
   }
@@ -178,9 +177,9 @@ public final class Input {
     }
     String missing = missing("encrypt the new key file", variable);
     char[] first = hidden("Password for the new key file: ", missing).toCharArray();
-    if (!Arrays.equals(first, hidden("Repeat the password: ", missing).toCharArray())) {
-      throw new ToolException("The two passwords differ. Nothing was written");
-    }
+    require(
+        Arrays.equals(first, hidden("Repeat the password: ", missing).toCharArray()),
+        "The two passwords differ. Nothing was written");
     return first;
   }
 

@@ -42,9 +42,7 @@ public abstract class ManagingCommand extends Subcommand {
       boolean admitsInstance,
       UnaryOperator<List<NodeAddress>> select,
       Function<AppRoutes, T> work) {
-    if (keys.isTyped() && wallet.typedFile().isPresent()) {
-      throw new ToolException("Use either --key or --app-keys");
-    }
+    require(!keys.isTyped() || wallet.typedFile().isEmpty(), "Use either --key or --app-keys");
     if (!keys.isTyped() && (wallet.file().isPresent() || keys.directory().isEmpty())) {
       require(app != null, "Missing required option: '--app=ID'");
       WalletKey key = wallet.load();
@@ -66,10 +64,9 @@ public abstract class ManagingCommand extends Subcommand {
       ClusterCaller caller = nodes.asApp(own.keys(), select);
       AppId actual =
           granting.orElseGet(() -> AppId.parse(caller.probe().path("app_id").asString("")));
-      if (app != null && !app.equals(actual)) {
-        throw new ToolException(
-            "The keys belong to app " + actual + ". Check --app and --app-keys");
-      }
+      require(
+          app == null || app.equals(actual),
+          "The keys belong to app " + actual + ". Check --app and --app-keys");
       return work.apply(new AppRoutes(caller, actual, granting.isEmpty(), nodes.isPinned()));
     }
   }

@@ -1,6 +1,7 @@
 package io.novakms.cli;
 
 import static io.novakms.tool.Checks.parsed;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
@@ -88,9 +89,7 @@ final class RegisterCommand extends RegistryCommand.Change {
 
   @Override
   protected ExitCode run() {
-    if (asNode && app.isPresent()) {
-      throw new ToolException("--as-node can't be combined with --app");
-    }
+    require(!asNode || app.isEmpty(), "--as-node can't be combined with --app");
     RegisterOptions options = new RegisterOptions(asNode, version, ifNew, force);
     if (identities != null) {
       List<NewInstance> instances = readIdentities();
@@ -105,21 +104,20 @@ final class RegisterCommand extends RegistryCommand.Change {
   }
 
   private List<NewInstance> readIdentities() {
-    if (node != null || instanceWallet.isPresent() || teePubkey.isPresent()) {
-      throw new ToolException("--identity can't be combined with --node, --wallet or --tee-pubkey");
-    }
-    if (url.isPresent() && identities.size() > 1) {
-      throw new ToolException("--url is the URL of one instance, so it needs a single --identity");
-    }
+    require(
+        node == null && instanceWallet.isEmpty() && teePubkey.isEmpty(),
+        "--identity can't be combined with --node, --wallet or --tee-pubkey");
+    require(
+        url.isEmpty() || identities.size() == 1,
+        "--url is the URL of one instance, so it needs a single --identity");
     List<NewInstance> instances = new ArrayList<>();
     Map<Wallet, Path> seen = new HashMap<>();
     for (Path path : identities) {
       NewInstance instance = read(path);
       Path same = seen.put(instance.wallet(), path);
-      if (same != null) {
-        throw new ToolException(
-            same + " and " + path + " have the same wallet. Each instance needs its own keys");
-      }
+      require(
+          same == null,
+          same + " and " + path + " have the same wallet. Each instance needs its own keys");
       instances.add(instance);
     }
     if (instances.stream().map(instance -> instance.url().isPresent()).distinct().count() > 1) {

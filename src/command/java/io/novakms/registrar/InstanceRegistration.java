@@ -1,5 +1,7 @@
 package io.novakms.registrar;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -82,12 +84,11 @@ record InstanceRegistration(
       return Optional.of(new Step(added.wallet(), url, active.map(this::stop), register));
     }
     Instance known = active.get();
-    if (!NodeIdentity.hasKey(known, added.key()) || !url.equals(kept)) {
-      throw new ToolException(
-          already(known)
-              + ", with another key or URL: update changes those of a node. For an app, remove the"
-              + " wallet and register it again");
-    }
+    require(
+        NodeIdentity.hasKey(known, added.key()) && url.equals(kept),
+        already(known)
+            + ", with another key or URL: update changes those of a node. For an app, remove the"
+            + " wallet and register it again");
     VersionListing current = contracts.version(app, known.versionId());
     owner.explain("done", already(known) + ", on " + Descriptions.of(current));
     return Optional.empty();
@@ -102,35 +103,31 @@ record InstanceRegistration(
    * accepted, so that the same command continues after an interruption.
    */
   private void checkRegistered(Instance known, AppRecord app, int wallets) {
-    if (!known.appId().equals(app.id())) {
-      throw new ToolException(
-          "%s, of app %s and not of app %s. Check --app, or remove the wallet first"
-              .formatted(already(known), known.appId(), app.id()));
-    }
-    if (!namesVersion() && wallets == 1 && !options.acceptsRegistered()) {
-      throw new ToolException(
-          ("%s: update changes a node's URL and key, and register --version moves a wallet to"
-                  + " another version. It is on version %s, and the newest is %s")
-              .formatted(already(known), known.versionId(), app.latestVersionId()));
-    }
+    require(
+        known.appId().equals(app.id()),
+        "%s, of app %s and not of app %s. Check --app, or remove the wallet first"
+            .formatted(already(known), known.appId(), app.id()));
+    require(
+        namesVersion() || wallets > 1 || options.acceptsRegistered(),
+        ("%s: update changes a node's URL and key, and register --version moves a wallet to"
+                + " another version. It is on version %s, and the newest is %s")
+            .formatted(already(known), known.versionId(), app.latestVersionId()));
   }
 
   private VersionListing version(AppRecord app) {
-    if (app.latestVersionId().signum() == 0) {
-      throw new ToolException("app " + app.id() + " has no version yet: enroll one");
-    }
+    require(
+        app.latestVersionId().signum() > 0, "app " + app.id() + " has no version yet: enroll one");
     VersionListing version =
         options
             .version()
             .map(typed -> TypedVersion.find(contracts, app, typed))
             .orElseGet(() -> contracts.version(app.id(), app.latestVersionId()));
     String subject = Descriptions.of(version) + " of app " + app.id();
-    if (version.status() == VersionStatus.REVOKED) {
-      throw new ToolException(
-          subject
-              + " is REVOKED, so nodes would refuse the instance. Name another with --version."
-              + " Nothing was sent");
-    }
+    require(
+        version.status() != VersionStatus.REVOKED,
+        subject
+            + " is REVOKED, so nodes would refuse the instance. Name another with --version."
+            + " Nothing was sent");
     if (version.status() == VersionStatus.DEPRECATED) {
       owner.warn(subject + " is DEPRECATED");
     }

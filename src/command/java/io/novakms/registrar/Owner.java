@@ -1,5 +1,7 @@
 package io.novakms.registrar;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.ChainIds;
@@ -82,15 +84,12 @@ public final class Owner implements AutoCloseable {
   }
 
   private static void checkBatchFile(Path file, boolean hasKey) {
-    if (hasKey) {
-      throw new ToolException(
-          "--safe-batch leaves the signing to a Safe, so it can't be combined with the owner's key."
-              + " Nothing was sent");
-    }
+    require(
+        !hasKey,
+        "--safe-batch leaves the signing to a Safe, so it can't be combined with the owner's key."
+            + " Nothing was sent");
     ToolFiles.requireFileName(file);
-    if (Files.exists(file)) {
-      throw new ToolException(file + " already exists and was not changed. Name a new file");
-    }
+    require(!Files.exists(file), file + " already exists and was not changed. Name a new file");
   }
 
   /** Writes the printed transactions to the file that {@code --safe-batch} names, if any. */
@@ -226,11 +225,10 @@ public final class Owner implements AutoCloseable {
   Wallet requireOwns(Wallet contract) {
     Wallet owner = contracts().owner(contract);
     Wallet sender = signer().orElse(owner);
-    if (!sender.equals(owner)) {
-      throw new ToolException(
-          "%s belongs to %s, but the key file is for %s: nothing was sent"
-              .formatted(contract, owner, sender));
-    }
+    require(
+        sender.equals(owner),
+        "%s belongs to %s, but the key file is for %s: nothing was sent"
+            .formatted(contract, owner, sender));
     return owner;
   }
 
@@ -245,9 +243,7 @@ public final class Owner implements AutoCloseable {
     for (String change : changes) {
       line("will", change);
     }
-    if (!terminal.agreement().getAsBoolean()) {
-      throw new ToolException("not confirmed: nothing was sent");
-    }
+    require(terminal.agreement().getAsBoolean(), "not confirmed: nothing was sent");
   }
 
   /** Sends one change that was agreed to, and waits until it is on the chain. */

@@ -1,5 +1,7 @@
 package io.novakms.registrar;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
@@ -145,13 +147,12 @@ public record Registrations(Owner owner, Optional<AppId> namedApp) {
     requireOwner(BY_ATTESTATION);
     // Checked second, because no option would help on the platform's registry.
     Wallet wallet = typed.orElseThrow(() -> new ToolException("--wallet is needed, or --node"));
-    if (key.isPresent() && namedApp.isEmpty() && !options.isNode()) {
-      throw new ToolException(
-          "Add --app ID if "
-              + wallet
-              + " is an app's instance, or --as-node if it is a node of the KMS, which may fetch"
-              + " the master secret. Nothing was sent");
-    }
+    require(
+        key.isEmpty() || namedApp.isPresent() || options.isNode(),
+        "Add --app ID if "
+            + wallet
+            + " is an app's instance, or --as-node if it is a node of the KMS, which may fetch"
+            + " the master secret. Nothing was sent");
     TeePublicKey known = key.orElseGet(() -> formerKeyOf(wallet, options));
     add(List.of(new NewInstance(wallet, known, url.map(URI::toString))), options);
   }
@@ -171,9 +172,7 @@ public record Registrations(Owner owner, Optional<AppId> namedApp) {
 
   /** A wallet that moves to another version of its app keeps its key, unless one is given. */
   private TeePublicKey formerKeyOf(Wallet wallet, RegisterOptions options) {
-    if (options.version().isEmpty()) {
-      throw new ToolException("--tee-pubkey is needed, or --node");
-    }
+    require(options.version().isPresent(), "--tee-pubkey is needed, or --node");
     Optional<Instance> former =
         contracts().instance(wallet).filter(known -> known.appId().equals(app()));
     try {
@@ -245,9 +244,7 @@ public record Registrations(Owner owner, Optional<AppId> namedApp) {
   private List<Wallet> members() {
     List<Wallet> members =
         contracts().activeInstances(contracts().app(app())).stream().map(Instance::wallet).toList();
-    if (members.isEmpty()) {
-      throw new ToolException("app " + app() + " has no ACTIVE instance");
-    }
+    require(!members.isEmpty(), "app " + app() + " has no ACTIVE instance");
     return members;
   }
 
@@ -323,13 +320,12 @@ public record Registrations(Owner owner, Optional<AppId> namedApp) {
    * @param instead how the same change is made on the platform's registry
    */
   private void requireOwner(String instead) {
-    if (contracts().isPlatform()) {
-      throw new ToolException(
-          registry()
-              + " is the Nova platform's registry, which does not accept this command. "
-              + instead
-              + ". Nothing was sent");
-    }
+    require(
+        !contracts().isPlatform(),
+        registry()
+            + " is the Nova platform's registry, which does not accept this command. "
+            + instead
+            + ". Nothing was sent");
     owner.requireOwns(registry());
   }
 

@@ -1,5 +1,7 @@
 package io.novakms.registrar;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
@@ -44,13 +46,12 @@ public final class StatusChange {
       Optional<AppId> named,
       Optional<String> version,
       boolean isForced) {
-    if (named.isEmpty() && version.isEmpty()) {
-      throw new ToolException(
-          "Name what to "
-              + command.word()
-              + ": an app with --app, one of its versions with --app and --version, or a version of"
-              + " the KMS with --version");
-    }
+    require(
+        named.isPresent() || version.isPresent(),
+        "Name what to "
+            + command.word()
+            + ": an app with --app, one of its versions with --app and --version, or a version of"
+            + " the KMS with --version");
     this.command = command;
     this.owner = owner;
     this.typedVersion = version;
@@ -205,9 +206,7 @@ public final class StatusChange {
   }
 
   private void requireForce(String danger) {
-    if (!isForced) {
-      throw new ToolException(danger + ". To do it anyway, add --force. Nothing was sent");
-    }
+    require(isForced, danger + ". To do it anyway, add --force. Nothing was sent");
     owner.warn(danger);
   }
 }

@@ -52,9 +52,7 @@ public record AttestationCheck(AttestationVerifier verifier) {
    */
   public Optional<Attestation> ask(NodeClient node, TeeIdentity reported) {
     Optional<Proven> proven = inspect(node, reported);
-    if (proven.isPresent() && !proven.get().coversKey()) {
-      throw new ToolException(UNSIGNED_KEY);
-    }
+    require(proven.map(Proven::coversKey).orElse(true), UNSIGNED_KEY);
     return proven.map(Proven::attestation);
   }
 
@@ -101,10 +99,9 @@ public record AttestationCheck(AttestationVerifier verifier) {
     } catch (AttestationException e) {
       throw new ToolException(NO_PROOF + e.getMessage());
     }
-    if (proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isEmpty()) {
-      throw new ToolException(
-          "the node's proof does not answer this request; it may be an old one");
-    }
+    require(
+        proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isPresent(),
+        "the node's proof does not answer this request; it may be an old one");
     require(proven.wallet().equals(Optional.of(wallet)), OTHER_KEYS);
     return proven;
   }

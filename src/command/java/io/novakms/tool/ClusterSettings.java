@@ -1,6 +1,7 @@
 package io.novakms.tool;
 
 import static io.novakms.tool.Checks.parsed;
+import static io.novakms.tool.Checks.require;
 
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
@@ -134,9 +135,7 @@ public final class ClusterSettings {
 
   private <T> T get(String name, Function<String, T> parser) {
     String text = values.get(name);
-    if (text == null || text.isBlank()) {
-      throw new ToolException(name + " is needed: " + source);
-    }
+    require(text != null && !text.isBlank(), name + " is needed: " + source);
     // The value is left out because a provider's URL often contains an API key.
     return parsed(name + " is invalid", () -> parser.apply(TypedText.unquoted(text)));
   }

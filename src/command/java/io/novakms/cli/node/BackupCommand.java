@@ -99,9 +99,7 @@ final class BackupCommand extends NodeSubcommand {
     if (custodyFile != null && (target == null || Files.isDirectory(custodyFile))) {
       throw new ToolException("--custody-file needs --download, and must name a file");
     }
-    if (keep != null && keep < 1) {
-      throw new ToolException("--keep must be at least 1");
-    }
+    require(keep == null || keep >= 1, "--keep must be at least 1");
     if (target == null || !isPiped && Files.isDirectory(target)) {
       return;
     }
@@ -118,9 +116,9 @@ final class BackupCommand extends NodeSubcommand {
       return;
     }
     require(maxAgeDays >= 1, "--max-age-days must be at least 1");
-    if (target == null || isPiped || !Files.isDirectory(target)) {
-      throw new ToolException("--max-age-days needs --download with an existing directory");
-    }
+    require(
+        target != null && !isPiped && Files.isDirectory(target),
+        "--max-age-days needs --download with an existing directory");
   }
 
   private ObjectNode writeOnNode(NodeAccess node) {
@@ -183,10 +181,9 @@ final class BackupCommand extends NodeSubcommand {
   }
 
   private ExitCode pipe(NodeAccess node) {
-    if (custodyFile == null && !hasNoCustodians(node.call(AdminOperation.STATUS))) {
-      throw new ToolException(
-          "--download - needs --custody-file FILE, because the backup may be unreadable without the custody file. No backup was made");
-    }
+    require(
+        custodyFile != null || hasNoCustodians(node.call(AdminOperation.STATUS)),
+        "--download - needs --custody-file FILE, because the backup may be unreadable without the custody file. No backup was made");
     Download download = new Download(node, output());
     if (!download.pipeTo(shell().out())) {
       throw new CommandException(

@@ -8,7 +8,6 @@ import io.novakms.cli.WalletOptions;
 import io.novakms.registrar.HashReset;
 import io.novakms.registrar.Owner;
 import io.novakms.tool.Terminal;
-import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -74,9 +73,9 @@ final class RotateCommitCommand extends NodeSubcommand {
 
   @Override
   ExitCode run(NodeAccess node) {
-    if (seconds < 0 || seconds > MAX_WAIT_SECONDS) {
-      throw new ToolException("--wait must be from 0 to " + MAX_WAIT_SECONDS);
-    }
+    require(
+        seconds >= 0 && seconds <= MAX_WAIT_SECONDS,
+        "--wait must be from 0 to " + MAX_WAIT_SECONDS);
     require(generation.orElse(1) >= 1, "--generation must be 1 or more");
     try (Owner owner = openOwner();
         ClusterNodes nodes = new ClusterNodes(cluster)) {

@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
@@ -188,13 +190,12 @@ public final class InitCommand extends Subcommand {
 
   private void requireCustodians(KmsConfig config, String note) {
     boolean isDeclined = TypedText.isNone(chosen.getOrDefault("KMS_CUSTODIANS", ""));
-    if (!config.secret().custody().isOn() && !isDeclined) {
-      throw new ToolException(
-          "The node needs custodians, because without them no backup can be read once the nodes are"
-              + " lost. Add --set KMS_CUSTODIANS=LINES --set KMS_CUSTODY_THRESHOLD=N (see"
-              + " docs/guide/custody.md), or --set KMS_CUSTODIANS=none to do without"
-              + note);
-    }
+    require(
+        config.secret().custody().isOn() || isDeclined,
+        "The node needs custodians, because without them no backup can be read once the nodes are"
+            + " lost. Add --set KMS_CUSTODIANS=LINES --set KMS_CUSTODY_THRESHOLD=N (see"
+            + " docs/guide/custody.md), or --set KMS_CUSTODIANS=none to do without"
+            + note);
   }
 
   /** Refuses the providers with which a node would stay closed on the surveyed chain. */
@@ -257,9 +258,7 @@ public final class InitCommand extends Subcommand {
       // A port of 0 turns the listener off.
       if (index > 0 && first.matches("[1-9][0-9]{0,4}")) {
         int port = Integer.parseInt(first) + index;
-        if (port > MAX_PORT) {
-          throw new ToolException(name + " leaves too few ports up to " + MAX_PORT);
-        }
+        require(port <= MAX_PORT, name + " leaves too few ports up to " + MAX_PORT);
         own.put(name, Integer.toString(port));
       }
     }

@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.config.HttpProxy;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
@@ -60,20 +62,17 @@ final class PodSettings {
     all.put("KMS_DATA_DIR", "data");
     all.put(KEYS_PASSWORD, NodeDirectory.newPassword());
     this.loaded = NodeSettings.load(all);
-    if (!get(DOMAIN).matches("[a-z0-9][a-z0-9.-]*")) {
-      throw new ToolException(DOMAIN + " must be a DNS name in lower case");
-    }
-    if (config().chain().urls().stream()
-        .anyMatch(url -> ProxyExceptions.NONE.cover(TypedUrl.host(url), port(url)))) {
-      throw new ToolException(
-          "NODE_URL names a loopback address, which in a pod is the pod itself. Name a provider"
-              + " that pods can reach with --set NODE_URL=URL");
-    }
-    if (proxies().anyMatch(proxy -> ProxyExceptions.NONE.cover(proxy.host(), proxy.port()))) {
-      throw new ToolException(
-          "The proxy has a loopback address, which in a pod is the pod itself. Name a proxy that"
-              + " pods can reach");
-    }
+    require(
+        get(DOMAIN).matches("[a-z0-9][a-z0-9.-]*"), DOMAIN + " must be a DNS name in lower case");
+    require(
+        config().chain().urls().stream()
+            .noneMatch(url -> ProxyExceptions.NONE.cover(TypedUrl.host(url), port(url))),
+        "NODE_URL names a loopback address, which in a pod is the pod itself. Name a provider"
+            + " that pods can reach with --set NODE_URL=URL");
+    require(
+        proxies().noneMatch(proxy -> ProxyExceptions.NONE.cover(proxy.host(), proxy.port())),
+        "The proxy has a loopback address, which in a pod is the pod itself. Name a proxy that"
+            + " pods can reach");
   }
 
   private static String checked(String name, String value) {
@@ -81,9 +80,8 @@ final class PodSettings {
       throw new ToolException("--set can't set " + name + ". Patch the manifests afterwards");
     }
     String text = TypedText.unquoted(value);
-    if (text.chars().anyMatch(Character::isISOControl)) {
-      throw new ToolException(name + " must not contain a line break");
-    }
+    require(
+        text.chars().noneMatch(Character::isISOControl), name + " must not contain a line break");
     return text;
   }
 

@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import static io.novakms.tool.Checks.require;
+
 import io.novakms.cli.ChildProcess;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
@@ -71,9 +73,7 @@ public final class ServerCommand extends Subcommand {
 
   @Override
   protected ExitCode run() {
-    if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
-      throw new ToolException("--heap must be a size such as 512m or 2g");
-    }
+    require(heap.matches("[1-9][0-9]{0,6}[mMgG]"), "--heap must be a size such as 512m or 2g");
     Path file = directory.resolve(NodeDirectory.SETTINGS);
     // A pipe, as from a password manager, can be read only once.
     boolean nodeReadsFile = Presence.mayBeFile(file);
@@ -127,10 +127,9 @@ public final class ServerCommand extends Subcommand {
   private static void refuseOther(
       Map<String, String> settings, String name, String actual, String advice) {
     String wanted = settings.getOrDefault(name, "");
-    if (!wanted.isEmpty() && !wanted.equalsIgnoreCase(actual)) {
-      throw new ToolException(
-          "nova-kms server does not follow " + name + ", so remove it from node.env. " + advice);
-    }
+    require(
+        wanted.isEmpty() || wanted.equalsIgnoreCase(actual),
+        "nova-kms server does not follow " + name + ", so remove it from node.env. " + advice);
   }
 
   /** Root's node would leave files behind that the owner's node can't open. */
@@ -145,13 +144,12 @@ public final class ServerCommand extends Subcommand {
       // The file system has no owners.
       return;
     }
-    if (!owner.equals(ROOT)) {
-      throw new ToolException(
-          ("%1$s belongs to user %2$s, who could not use the files that root would create in it."
-                  + " Start the node's service, or run: sudo -u %3$s nova-kms server %1$s. To run"
-                  + " this node as root from now on, first run: chown -R root %1$s")
-              .formatted(directory, owner, owner.matches("\\d+") ? "'#" + owner + "'" : owner));
-    }
+    require(
+        owner.equals(ROOT),
+        ("%1$s belongs to user %2$s, who could not use the files that root would create in it."
+                + " Start the node's service, or run: sudo -u %3$s nova-kms server %1$s. To run"
+                + " this node as root from now on, first run: chown -R root %1$s")
+            .formatted(directory, owner, owner.matches("\\d+") ? "'#" + owner + "'" : owner));
   }
 
   /** The start script also refuses a second node, but only on Linux. */

@@ -150,9 +150,7 @@ public final class TlsIdentity {
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new ToolException(file + " contains a damaged certificate");
     }
-    if (chain.isEmpty()) {
-      throw new ToolException(file + " must contain certificates in PEM");
-    }
+    require(!chain.isEmpty(), file + " must contain certificates in PEM");
     return chain;
   }
 
