@@ -2,7 +2,6 @@ package io.novakms.peer;
 
 import io.novakms.crypto.SyncMac;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -13,37 +12,15 @@ import tools.jackson.databind.node.ObjectNode;
  * A transport that adds fields to the sync requests of another one, and reads the responses before
  * the caller does. Proven requests and all other calls pass unchanged.
  */
-public abstract class AmendingTransport implements PeerTransport {
-  private final PeerTransport transport;
-
+public abstract class AmendingTransport extends ForwardingTransport {
   /** Wraps {@code transport}. */
   protected AmendingTransport(PeerTransport transport) {
-    this.transport = transport;
+    super(transport);
   }
 
   /** Sends {@code body}, or an amended copy of it, with {@code send}, and returns the response. */
   protected abstract CompletableFuture<JsonNode> exchange(
       Peer peer, ObjectNode body, Function<ObjectNode, CompletableFuture<JsonNode>> send);
-
-  @Override
-  public final CompletableFuture<PeerStatus> status(Peer peer) {
-    return transport.status(peer);
-  }
-
-  @Override
-  public final PeerKind kind(Peer peer) {
-    return transport.kind(peer);
-  }
-
-  @Override
-  public final int protocol(Peer peer) {
-    return transport.protocol(peer);
-  }
-
-  @Override
-  public final CompletableFuture<Boolean> confirmsRemoval(Peer peer, long block) {
-    return transport.confirmsRemoval(peer, block);
-  }
 
   @Override
   public final CompletableFuture<JsonNode> sync(
@@ -55,21 +32,5 @@ public abstract class AmendingTransport implements PeerTransport {
   public final CompletableFuture<JsonNode> syncFromWorker(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
     return exchange(peer, body, request -> transport.syncFromWorker(peer, request, mac, deadline));
-  }
-
-  @Override
-  public final CompletableFuture<JsonNode> syncProven(
-      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
-    return transport.syncProven(peer, body, deadline);
-  }
-
-  @Override
-  public final List<JsonNode> longTransfers() {
-    return transport.longTransfers();
-  }
-
-  @Override
-  public final Optional<Duration> sinceLongTransfer() {
-    return transport.sinceLongTransfer();
   }
 }

@@ -8,6 +8,7 @@ import io.novakms.message.RecordData;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
 import io.novakms.peer.AsyncDeadline;
+import io.novakms.peer.ForwardingTransport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -34,10 +34,9 @@ import tools.jackson.databind.node.ObjectNode;
  * request for the secret itself, whose result is checked against the chain. Safe for use by many
  * threads.
  */
-public final class ProvenTransport implements PeerTransport {
+public final class ProvenTransport extends ForwardingTransport {
   private static final int MAX_PEERS = 10_000;
 
-  private final PeerTransport client;
   private final HolderProofs proofs;
   private final PeerKinds kinds;
   private final Supplier<Wallet> self;
@@ -54,7 +53,7 @@ public final class ProvenTransport implements PeerTransport {
       Supplier<Wallet> self,
       Scheduler scheduler,
       Duration requestTime) {
-    this.client = client;
+    super(client);
     this.proofs = proofs;
     this.kinds = proofs.kinds();
     this.self = self;
@@ -71,7 +70,7 @@ public final class ProvenTransport implements PeerTransport {
     AsyncDeadline<PeerStatus> steps = new AsyncDeadline<>(scheduler);
     return steps.result(
         steps
-            .step(() -> client.status(peer))
+            .step(() -> transport.status(peer))
             .whenComplete(
                 (status, failure) ->
                     kinds.setCurrent(peer, failure == null && isKnown(peer, status)))
@@ -94,7 +93,7 @@ public final class ProvenTransport implements PeerTransport {
     ObjectNode question =
         emptyPush(self.get(), Optional.empty()).put(DeltaHandler.REPORTS_ONLY, true);
     CompletableFuture<JsonNode> call =
-        proven(peer, mac.get(), requestTime, client.sync(peer, question, mac, requestTime));
+        proven(peer, mac.get(), requestTime, transport.sync(peer, question, mac, requestTime));
     CompletableFuture<?> noted =
         call.thenRun(() -> identifiedIn.put(registration, status.bootEpoch()));
     noted.whenComplete((done, failure) -> call.cancel(true));
@@ -111,21 +110,6 @@ public final class ProvenTransport implements PeerTransport {
     return kinds.number(peer);
   }
 
-  @Override
-  public CompletableFuture<Boolean> confirmsRemoval(Peer peer, long block) {
-    return client.confirmsRemoval(peer, block);
-  }
-
-  @Override
-  public List<JsonNode> longTransfers() {
-    return client.longTransfers();
-  }
-
-  @Override
-  public Optional<Duration> sinceLongTransfer() {
-    return client.sinceLongTransfer();
-  }
-
   /** Returns a request that changes nothing, and that native nodes also answer. */
   public static ObjectNode emptyPush(Wallet sender, Optional<IncarnationView> view) {
     return new DeltaRequest(Optional.of(sender), RecordData.of(List.of()), false, view).toJson();
@@ -134,19 +118,13 @@ public final class ProvenTransport implements PeerTransport {
   @Override
   public CompletableFuture<JsonNode> sync(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return checked(peer, mac, deadline, () -> client.sync(peer, body, mac, deadline));
+    return checked(peer, mac, deadline, () -> transport.sync(peer, body, mac, deadline));
   }
 
   @Override
   public CompletableFuture<JsonNode> syncFromWorker(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return checked(peer, mac, deadline, () -> client.syncFromWorker(peer, body, mac, deadline));
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> syncProven(
-      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
-    return client.syncProven(peer, body, deadline);
+    return checked(peer, mac, deadline, () -> transport.syncFromWorker(peer, body, mac, deadline));
   }
 
   /** An outdated member gets only the question of {@link #status}, which finds its upgrade. */
