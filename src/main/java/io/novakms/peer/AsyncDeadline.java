@@ -25,14 +25,10 @@ public final class AsyncDeadline<T> {
 
   /** Starts a step, which is cancelled when the result ends. */
   public <S> CompletableFuture<S> step(Supplier<CompletableFuture<S>> start) {
-    CompletableFuture<S> step = started(start);
-    result.whenComplete((done, failure) -> step.cancel(true));
-    return step;
-  }
-
-  private static <S> CompletableFuture<S> started(Supplier<CompletableFuture<S>> start) {
     try {
-      return start.get();
+      CompletableFuture<S> step = start.get();
+      result.whenComplete((done, failure) -> step.cancel(true));
+      return step;
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -52,11 +52,9 @@ public final class HolderStatement {
 
   /** Returns the state in {@code response}; empty if its sender is native. */
   public static Optional<State> state(JsonNode response) {
-    JsonNode journal = response.path(FIELD).path(JOURNAL);
-    JsonNode vouches = response.path(FIELD).path(VOUCHES);
-    return journal.isBoolean() && vouches.isBoolean()
-        ? Optional.of(new State(journal.booleanValue(false), vouches.booleanValue(false)))
-        : Optional.empty();
+    Optional<Boolean> journal = response.path(FIELD).path(JOURNAL).booleanValueOpt();
+    Optional<Boolean> vouches = response.path(FIELD).path(VOUCHES).booleanValueOpt();
+    return journal.flatMap(keeps -> vouches.map(isCaughtUp -> new State(keeps, isCaughtUp)));
   }
 
   /**

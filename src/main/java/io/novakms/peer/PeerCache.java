@@ -40,7 +40,7 @@ public final class PeerCache {
   private final Clock clock;
   private final Duration ttl;
 
-  private volatile Held held;
+  private volatile Held held = new Held(PeerSet.NONE, Map.of(), 0);
 
   /** A membership, how old single records were by then, and when it was taken over. */
   private record Held(PeerSet peers, Map<Wallet, Duration> ages, long nanos) {}
@@ -69,7 +69,6 @@ public final class PeerCache {
     this.ticker = ticker;
     this.clock = clock;
     this.ttl = ttl;
-    this.held = new Held(PeerSet.NONE, Map.of(), 0);
   }
 
   /**

@@ -166,30 +166,19 @@ public final class PeerClient implements PeerTransport {
   @Override
   public CompletableFuture<JsonNode> sync(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return sync(peer, signature -> body, mac, deadline, scheduler);
+    return new Exchange(peer, signature -> body, mac, scheduler).run(deadline);
   }
 
   @Override
   public CompletableFuture<JsonNode> syncProven(
       Peer peer, Function<String, ObjectNode> body, Duration deadline) {
-    return sync(peer, body, Optional.empty(), deadline, scheduler);
+    return new Exchange(peer, body, Optional.empty(), scheduler).run(deadline);
   }
 
   @Override
   public CompletableFuture<JsonNode> syncFromWorker(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return sync(peer, signature -> body, mac, deadline, Runnable::run);
-  }
-
-  private CompletableFuture<JsonNode> sync(
-      Peer peer,
-      Function<String, ObjectNode> body,
-      Optional<SyncMac> mac,
-      Duration deadline,
-      Executor sealer) {
-    return peer.fault().isPresent()
-        ? CompletableFuture.failedFuture(peer.unusable())
-        : new Exchange(peer, body, mac, sealer).run(deadline);
+    return new Exchange(peer, signature -> body, mac, Runnable::run).run(deadline);
   }
 
   private PeerStatus status(Peer peer, PeerHttp.Answer answer, long asked) {
@@ -237,6 +226,9 @@ public final class PeerClient implements PeerTransport {
     }
 
     CompletableFuture<JsonNode> run(Duration deadline) {
+      if (peer.fault().isPresent()) {
+        return CompletableFuture.failedFuture(peer.unusable());
+      }
       CompletableFuture<JsonNode> answer =
           nonces
               .take(peer.wallet())

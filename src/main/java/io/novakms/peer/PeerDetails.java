@@ -2,6 +2,7 @@ package io.novakms.peer;
 
 import io.novakms.crypto.LenientJson;
 import io.novakms.handover.SecretAccess;
+import io.novakms.model.Attempt;
 import io.novakms.model.Measurement;
 import io.novakms.model.Wallet;
 import java.util.EnumSet;
@@ -112,12 +113,9 @@ public record PeerDetails(
             && !node.path("journal_state").asString("").equals("off");
   }
 
-  private static Optional<Measurement> image(JsonNode text) {
-    try {
-      return Optional.ofNullable(text.stringValue(null)).map(Measurement::parse);
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+  private static Optional<Measurement> image(JsonNode json) {
+    return json.stringValueOpt()
+        .flatMap(text -> Attempt.of(() -> Measurement.parse(text)).result());
   }
 
   private static OptionalLong number(JsonNode json) {

@@ -203,16 +203,13 @@ public final class PeerHealthMonitor {
     return ticker.nanos() - entry.nanos() >= Math.min(lifetime.toNanos(), ttl.toNanos());
   }
 
+  /** What a node reported that is registered anew since may be another release's word. */
   private boolean isWanted(Peer peer) {
+    Registration asked = Registration.of(peer);
     return wanted
         .peer(peer.wallet())
-        .map(now -> now.address().equals(peer.address()) && isSameNode(now, peer))
+        .map(now -> now.address().equals(peer.address()) && Registration.of(now).equals(asked))
         .orElseGet(() -> wanted.mayBePeer(peer.wallet()));
-  }
-
-  /** What a node reported that is registered anew since may be another release's word. */
-  private static boolean isSameNode(Peer now, Peer asked) {
-    return Registration.of(now).equals(Registration.of(asked));
   }
 
   private void startSome() {

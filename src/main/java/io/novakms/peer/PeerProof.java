@@ -5,7 +5,6 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
-import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.tee.ReplayGuard;
@@ -20,8 +19,6 @@ import java.util.Map;
 public final class PeerProof {
   /** At least this many of the latest proofs are remembered, in at most 2 MiB. */
   private static final int REMEMBERED = 1 << 16;
-
-  private static final int UNIQUE_BYTES = 16;
 
   private final Tee tee;
   private final Eip191 signatures;
@@ -60,9 +57,7 @@ public final class PeerProof {
 
   /** Returns fresh random bytes in hex. */
   String unique() {
-    byte[] unique = new byte[UNIQUE_BYTES];
-    random.nextBytes(unique);
-    return Hex.encode(unique);
+    return ProcessProbe.newToken(random);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.novakms.peer;
 
+import io.novakms.model.Attempt;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
@@ -150,11 +151,7 @@ public record PeerStatus(
   }
 
   static Optional<Wallet> wallet(String text) {
-    try {
-      return Optional.of(Wallet.parse(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Attempt.of(() -> Wallet.parse(text)).result();
   }
 
   /** A short word or number of a plain alphabet: untrusted input that is copied into answers. */

@@ -50,7 +50,7 @@ public record ProcessProbe(PeerHttp http, RandomGenerator random, Duration reque
   }
 
   /** Returns a random {@link #TOKEN}. */
-  public String newToken() {
+  public static String newToken(RandomGenerator random) {
     byte[] bytes = new byte[TOKEN_BYTES];
     random.nextBytes(bytes);
     return Hex.encode(bytes);
@@ -66,7 +66,7 @@ public record ProcessProbe(PeerHttp http, RandomGenerator random, Duration reque
 
   /** Asks the node at {@code url}. Returns at once, and the result never fails. */
   public CompletableFuture<Sighting> ask(URI url, Wallet wallet, SyncMac mac) {
-    String challenge = newToken();
+    String challenge = newToken(random);
     String target = url + "/status?challenge=" + challenge;
     return Failures.caught(
             () ->

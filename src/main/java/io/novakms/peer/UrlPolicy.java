@@ -17,16 +17,17 @@ import java.util.regex.Pattern;
  *
  * <p>People type the URLs into the registry, so what can be read is read ({@link TypedUrl}); a host
  * name may have an underscore, as those of containers do.
+ *
+ * @param inEnclave whether only https will do
+ * @param allowPrivateAddresses {@code KMS_ALLOW_PRIVATE_PEERS}: whether an address may be one that
+ *     is not public
  */
-public final class UrlPolicy {
+public record UrlPolicy(boolean inEnclave, boolean allowPrivateAddresses) {
   private static final int MAX_LENGTH = 2048;
   private static final Pattern IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
   // Some resolvers read it as one big number, others as a name.
   private static final Pattern NUMBER = Pattern.compile("(.*\\.)?([0-9]+|0x[0-9a-f]*)");
   private static final Pattern LOCALHOST = Pattern.compile("(.+\\.)?localhost");
-
-  private final boolean inEnclave;
-  private final boolean allowPrivateAddresses;
 
   /** The URL is fine, but for {@code KMS_ALLOW_PRIVATE_PEERS} of this node. */
   static final class PrivateHostException extends IllegalArgumentException {
@@ -35,18 +36,6 @@ public final class UrlPolicy {
     PrivateHostException(String what) {
       super("its host is " + what + ", and KMS_ALLOW_PRIVATE_PEERS is false");
     }
-  }
-
-  /**
-   * A policy.
-   *
-   * @param inEnclave whether only https will do
-   * @param allowPrivateAddresses {@code KMS_ALLOW_PRIVATE_PEERS}: whether an address may be one
-   *     that is not public
-   */
-  public UrlPolicy(boolean inEnclave, boolean allowPrivateAddresses) {
-    this.inEnclave = inEnclave;
-    this.allowPrivateAddresses = allowPrivateAddresses;
   }
 
   /**
@@ -126,20 +115,13 @@ public final class UrlPolicy {
   }
 
   private static String port(int port, String scheme) {
-    if (port == -1 || port == (scheme.equals("https") ? 443 : 80)) {
-      return "";
-    }
-    return ":" + port;
+    return port == -1 || port == (scheme.equals("https") ? 443 : 80) ? "" : ":" + port;
   }
 
   private static String path(URI uri) {
     String path = uri.normalize().getRawPath();
     require(!(path + "/").contains("/../"), "its path must not leave the root with '..'");
-    int end = path.length();
-    while (end > 0 && path.charAt(end - 1) == '/') {
-      end--;
-    }
-    return path.substring(0, end);
+    return path.replaceFirst("/+$", "");
   }
 
   private static void require(boolean ok, String otherwise) {

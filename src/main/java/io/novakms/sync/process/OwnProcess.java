@@ -80,7 +80,7 @@ public final class OwnProcess {
   /** Creates the process, with a random id. */
   public OwnProcess(Parts parts) {
     this.parts = parts;
-    this.id = parts.probe().newToken();
+    this.id = ProcessProbe.newToken(parts.probe().random());
     this.url = new OwnUrl(id, parts.ticker());
   }
 

@@ -16,6 +16,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.model.Word;
 import io.novakms.peer.AmendingTransport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
@@ -244,16 +245,14 @@ public final class ProcessFence extends AmendingTransport {
 
   /** Returns whether {@code peer} lets this process count, and so has read its statement. */
   private boolean readVerdict(Peer peer, ProcessStatement sent, JsonNode field) {
-    Optional<Verdict> verdict = Verdict.of(field.path(VERDICT).asString(""));
+    Optional<Verdict> verdict = Word.find(Verdict.values(), field.path(VERDICT).asString(""));
     verdict.ifPresent(given -> own.heard(peer.wallet(), given));
     if (field.path(REFUSED).booleanValue(false)) {
       throw new PeerException(
           Fault.UNREACHABLE, "it does not find this process at this node's registered URL");
     }
-    verdict
-        .filter(Verdict::counts)
-        .flatMap(counts -> sent.position())
-        .ifPresent(at -> told.put(peer.wallet(), at));
-    return verdict.filter(Verdict::counts).isPresent();
+    boolean counts = verdict.filter(Verdict::counts).isPresent();
+    sent.position().filter(_ -> counts).ifPresent(at -> told.put(peer.wallet(), at));
+    return counts;
   }
 }

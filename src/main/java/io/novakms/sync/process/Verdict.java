@@ -1,7 +1,6 @@
 package io.novakms.sync.process;
 
 import io.novakms.model.Word;
-import java.util.Optional;
 
 /** What a member makes of the process that sent it a request. */
 enum Verdict implements Word {
@@ -17,9 +16,5 @@ enum Verdict implements Word {
   /** Returns whether the sender counts for its wallet. */
   boolean counts() {
     return this == REACHED || this == UNREACHED;
-  }
-
-  static Optional<Verdict> of(String word) {
-    return Word.find(values(), word);
   }
 }
