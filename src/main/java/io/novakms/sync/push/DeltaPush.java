@@ -273,12 +273,7 @@ public final class DeltaPush {
 
   /** How many members hold {@code write}, and how many have to, in words for an app. */
   synchronized String holders(PendingWrite write) {
-    if (write.needed() > 0 && write.holders() >= write.needed()) {
-      return "the members did not confirm the write in time";
-    }
-    return write.needed() == 0
-        ? "the members of the cluster are not known yet"
-        : write.holders() + " of the " + write.needed() + " required members hold the write";
+    return write.holders();
   }
 
   /** Ends the waiting of all writes: those that too few members hold are answered so. */
@@ -499,7 +494,8 @@ public final class DeltaPush {
         hidesAWrite(ack, batch)
             ? replicator.tookPart(batch, now)
             : replicator.acknowledged(batch, ack, feed.head(), now);
-    replicators.answered(replicator);
+    // The peer answered, so it can say now what it is, if it did not yet.
+    health.retry(replicator.peer(), Duration.ZERO);
     if (ack.rejected() == 0 && ack.view().isPresent()) {
       writes.acknowledged(batch.changes(), replicator.memory(), ack.view().get(), ack.uncounted());
     }

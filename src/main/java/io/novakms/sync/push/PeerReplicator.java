@@ -6,7 +6,6 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.Probe;
 import io.novakms.store.ChangeFeed;
-import io.novakms.sync.Payload;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.PushFailure.Kind;
 import io.novakms.sync.push.BatchPush.Order;
@@ -47,6 +46,7 @@ final class PeerReplicator {
   private final PushStats stats;
   private Peer peer;
   private boolean seen;
+  private Probe lastProbe;
   private boolean silent;
   // As of the last look.
   private PeerKind kind = PeerKind.UNKNOWN;
@@ -82,6 +82,7 @@ final class PeerReplicator {
   void look(Peer latest, Optional<Probe> probe, long head, long now) {
     peer = latest;
     seen |= probe.isPresent();
+    lastProbe = probe.orElse(lastProbe);
     probe.ifPresent(this::endOutage);
     kind = tools.context().transport().kind(peer);
     boolean mayHaveRestarted = probe.filter(restarts::probed).isPresent();
@@ -132,7 +133,7 @@ final class PeerReplicator {
     return confirmedPosition() < overdueTo || mayLack() && failures() > 0;
   }
 
-  private long confirmedPosition() {
+  long confirmedPosition() {
     return skipped.isUnconfirmed() ? ChangeFeed.START : window.position();
   }
 
@@ -334,24 +335,14 @@ final class PeerReplicator {
     backoff.hurry();
   }
 
-  /** Whether the peer can be asked for what it holds, as far as is known. */
-  boolean isAskable() {
-    return kind != PeerKind.NATIVE;
+  /** Returns the peer's kind as of the last look. */
+  PeerKind kind() {
+    return kind;
   }
 
-  /** How long an envelope may be that the peer takes, as far as is known. */
-  long mostBytes() {
-    return kind == PeerKind.NATIVE ? Payload.MAX_NATIVE_BYTES : Long.MAX_VALUE;
-  }
-
-  /** Returns whether the peer's kind counted at the last look. */
-  boolean isIdentified() {
-    return kind.counts();
-  }
-
-  /** Whether the peer was probed, or need not be before something is sent. */
-  boolean isSeen() {
-    return seen;
+  /** Whether the peer still awaits its first probe, or was last looked at with another one. */
+  boolean needsLook(Optional<Probe> latest) {
+    return !seen || latest.orElse(null) != lastProbe;
   }
 
   /**
@@ -386,13 +377,7 @@ final class PeerReplicator {
   }
 
   PeerProgress progress(long head, long now) {
-    return stats.progress(
-        confirmedPosition(),
-        mayLack() ? head - confirmedPosition() : 0,
-        isOverdue(),
-        isRunning(),
-        backoff.left(now),
-        retry.isPending());
+    return stats.progress(this, head, backoff.left(now));
   }
 
   /** Discards all that the peer has acknowledged, because it may have lost its memory. */

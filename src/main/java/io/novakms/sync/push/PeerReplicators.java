@@ -5,15 +5,15 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerSet;
-import io.novakms.peer.Probe;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Incarnations;
 import io.novakms.store.ChangeFeed;
+import io.novakms.sync.Payload;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,9 +29,6 @@ final class PeerReplicators {
   private final PeerHealthMonitor health;
   private final BatchPush.Tools tools;
   private final Map<Wallet, PeerReplicator> byWallet = new TreeMap<>();
-
-  /** The probe that each was last looked at with. */
-  private final Map<Wallet, Probe> probes = new HashMap<>();
 
   // As last read from the chain; null before.
   private PeerSet members;
@@ -63,7 +60,6 @@ final class PeerReplicators {
         .filter(replicator -> !members.mayBePeer(replicator.wallet()))
         .forEach(PeerReplicator::cancel);
     byWallet.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
-    probes.keySet().retainAll(byWallet.keySet());
     for (Peer peer : members.peers()) {
       PeerReplicator replicator =
           byWallet.computeIfAbsent(
@@ -74,9 +70,7 @@ final class PeerReplicators {
   }
 
   private void look(PeerReplicator replicator, Peer peer, long head, long now) {
-    Optional<Probe> probe = health.confirmed(peer.wallet());
-    probe.ifPresent(latest -> probes.put(peer.wallet(), latest));
-    replicator.look(peer, probe, head, now);
+    replicator.look(peer, health.confirmed(peer.wallet()), head, now);
   }
 
   /**
@@ -87,8 +81,7 @@ final class PeerReplicators {
   void hurry(long head, long now) {
     for (PeerReplicator replicator : all()) {
       health.retry(replicator.peer(), PROBE_PAUSE);
-      Probe latest = health.confirmed(replicator.wallet()).orElse(null);
-      if (!replicator.isSeen() || latest != probes.get(replicator.wallet())) {
+      if (replicator.needsLook(health.confirmed(replicator.wallet()))) {
         look(replicator, replicator.peer(), head, now);
       }
       replicator.owe(head);
@@ -96,16 +89,9 @@ final class PeerReplicators {
     }
   }
 
-  /**
-   * The peer of {@code replicator} answered, so it can say now what it is, where it did not yet.
-   */
-  void answered(PeerReplicator replicator) {
-    health.retry(replicator.peer(), Duration.ZERO);
-  }
-
   /** Looks at a peer as soon as it has shown its kind, because it gets no records before. */
   void identify(PeerReplicator replicator, long head, long now) {
-    if (!replicator.isIdentified()) {
+    if (!replicator.kind().counts()) {
       look(replicator, replicator.peer(), head, now);
     }
   }
@@ -124,7 +110,7 @@ final class PeerReplicators {
     long unknown =
         members.unknown().keySet().stream().filter(wallet -> !wallet.equals(self)).count();
     Majority known = new Majority(1 + members.peers().size() + Math.toIntExact(unknown));
-    long legacy = all().stream().filter(peer -> !peer.isAskable()).count();
+    long legacy = all().stream().filter(peer -> peer.kind() == PeerKind.NATIVE).count();
     Majority askable = new Majority(known.members() - Math.toIntExact(legacy));
     Incarnations incarnations = tools.context().catchUp().own().known();
     writes.forEach(write -> write.settle(incarnations, known, askable, this::memory));
@@ -138,7 +124,7 @@ final class PeerReplicators {
     int enough =
         new Majority(1 + byWallet.size() + unreached()).replicas(concern) - 1 - unreached();
     return all().stream()
-        .map(PeerReplicator::mostBytes)
+        .map(peer -> peer.kind() == PeerKind.NATIVE ? Payload.MAX_NATIVE_BYTES : Long.MAX_VALUE)
         .sorted(Comparator.reverseOrder())
         .limit(Math.max(0, enough))
         .reduce(Long.MAX_VALUE, Math::min);

@@ -44,9 +44,7 @@ final class PendingWrite {
   private volatile boolean ignoresObjections;
   private DataRecord written;
   private boolean mayRestamp;
-  private boolean isStored;
   private long counter;
-  private long atMs;
   private int holders;
   private int needed;
 
@@ -79,9 +77,7 @@ final class PendingWrite {
   /** It was stored as {@code record}. */
   void stored(DataRecord record) {
     counter = record.version().counter(self);
-    atMs = record.updatedAtMs();
     written = record;
-    isStored = true;
     if (concern == WriteConcern.LOCAL) {
       result.complete(new WriteResult.Held(1));
     }
@@ -89,13 +85,13 @@ final class PendingWrite {
 
   /** Ends the wait as claimed if a member that has the write does not count. */
   void endClaimed() {
-    if (isStored && (mayRestamp || latest.values().stream().anyMatch(this::isClaimed))) {
+    if (written != null && (mayRestamp || latest.values().stream().anyMatch(this::isClaimed))) {
       result.complete(new WriteResult.Claimed());
     }
   }
 
   private boolean isClaimed(Ack ack) {
-    return heeds && atMs <= ack.claimedMs();
+    return heeds && written.updatedAtMs() <= ack.claimedMs();
   }
 
   /**
@@ -128,7 +124,8 @@ final class PendingWrite {
     return new Objections(
         all.values().stream().mapToLong(held -> held.atMs() + 1).max().orElse(0),
         all.keySet().stream()
-            .filter(member -> all.get(member).shownMs() < atMs && !isClaimed(latest.get(member)))
+            .filter(member -> all.get(member).shownMs() < written.updatedAtMs())
+            .filter(member -> !isClaimed(latest.get(member)))
             .collect(Collectors.toSet()));
   }
 
@@ -185,7 +182,7 @@ final class PendingWrite {
    */
   void settle(
       Incarnations known, Majority members, Majority askable, ToIntFunction<Wallet> memories) {
-    if (!isStored || result.isDone()) {
+    if (written == null || result.isDone()) {
       return;
     }
     List<IncarnationView> held =
@@ -227,13 +224,13 @@ final class PendingWrite {
     return result;
   }
 
-  /** How many members held it when that was last looked at. */
-  int holders() {
-    return holders;
-  }
-
-  /** How many have to; 0 before the members are known. */
-  int needed() {
-    return needed;
+  /** How many members held it when that was last looked at, and how many have to, in words. */
+  String holders() {
+    if (needed == 0) {
+      return "the members of the cluster are not known yet";
+    }
+    return holders >= needed
+        ? "the members did not confirm the write in time"
+        : holders + " of the " + needed + " required members hold the write";
   }
 }

@@ -3,9 +3,9 @@ package io.novakms.sync.push;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class PushQueue {
   private final Set<PeerReplicator> running = new HashSet<>();
-  private final Set<PeerReplicator> waiting = new LinkedHashSet<>();
+  private final SequencedSet<PeerReplicator> waiting = new LinkedHashSet<>();
 
   /**
    * Appends those of {@code replicators} that are due and not in the queue yet, those with the
@@ -31,10 +31,8 @@ final class PushQueue {
 
   /** The next peer to serve, from now on; empty where none waits, or no more may be served. */
   Optional<PeerReplicator> next(long now) {
-    Iterator<PeerReplicator> inOrder = waiting.iterator();
-    while (running.size() < DeltaPush.PARALLEL && inOrder.hasNext()) {
-      PeerReplicator replicator = inOrder.next();
-      inOrder.remove();
+    while (running.size() < DeltaPush.PARALLEL && hasWaiting()) {
+      PeerReplicator replicator = waiting.removeFirst();
       if (replicator.isDue(now)) {
         running.add(replicator);
         return Optional.of(replicator);

@@ -79,20 +79,16 @@ final class PushStats {
         Level.INFO, "peer {0} may have lost its memory: it gets the records that it lacks", peer);
   }
 
-  /** The progress for status, with the given position and state. */
-  PeerProgress progress(
-      long position,
-      long lag,
-      boolean overdue,
-      boolean underWay,
-      Duration wait,
-      boolean retriesRejected) {
+  /**
+   * The progress of {@code pushes} towards {@code head}; the next one follows after {@code wait}.
+   */
+  PeerProgress progress(PeerReplicator pushes, long head, Duration wait) {
     return new PeerProgress(
         peer,
-        position,
-        lag,
-        overdue,
-        underWay,
+        pushes.confirmedPosition(),
+        pushes.mayLack() ? head - pushes.confirmedPosition() : 0,
+        pushes.isOverdue(),
+        pushes.isRunning(),
         Optional.ofNullable(lastSuccess),
         Optional.ofNullable(lastFailure),
         Optional.ofNullable(failure).map(why -> why.kind().word()),
@@ -101,6 +97,6 @@ final class PushStats {
         sent,
         rejected,
         skipped,
-        retriesRejected);
+        pushes.hasRefused());
   }
 }
