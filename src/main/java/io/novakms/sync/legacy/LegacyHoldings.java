@@ -61,7 +61,7 @@ public final class LegacyHoldings {
     for (Wallet member : members.legacy()) {
       if (isLost.test(member) || isMerged(member)) {
         confirming++;
-      } else if (!Coverage.SILENT.equals(covered.get(member))) {
+      } else if (covered.get(member) != Coverage.Incomplete.SILENT) {
         return OptionalInt.empty();
       }
     }
@@ -77,8 +77,7 @@ public final class LegacyHoldings {
   }
 
   private boolean isMerged(Wallet member) {
-    Coverage known = covered.get(member);
-    return known != null && known.isComplete(app);
+    return covered.get(member) instanceof Coverage.Complete all && !all.refused().contains(app);
   }
 
   List<Peer> toProbe() {

@@ -42,7 +42,7 @@ final class LegacyPeer {
   private OptionalLong lacking = OptionalLong.empty();
   private Set<AppId> refused = Set.of();
 
-  private LegacyPeer(long now) {
+  LegacyPeer(long now) {
     startedAt = now;
     restsUntil = now;
     countValidUntil = now;
@@ -50,22 +50,18 @@ final class LegacyPeer {
   }
 
   /**
-   * The state of a peer that reported {@code status}.
+   * Notes that a probe of {@code asked} got the status {@code latest}.
    *
-   * @param before its state before, or null
    * @param values how many values this node has
    */
-  static LegacyPeer of(Peer peer, PeerStatus status, LegacyPeer before, long values, long now) {
-
-    LegacyPeer known = before == null ? new LegacyPeer(now) : before;
-    known.peer = peer;
-    known.reported(status);
-    if (status != known.probed) {
+  void probed(Peer asked, PeerStatus latest, long values) {
+    peer = asked;
+    reported(latest);
+    if (latest != probed) {
       // The same once more tells less the older it is: what is here has changed since.
-      known.probed = status;
-      known.demanded |= !known.fits(values);
+      probed = latest;
+      demanded |= !fits(values);
     }
-    return known;
   }
 
   /** It reported {@code latest} of itself. */

@@ -14,6 +14,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.legacy.Coverage.Incomplete;
 import io.novakms.sync.snapshot.SnapshotDownload;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -174,22 +175,22 @@ final class LegacyPull {
           long now = context.ticker().nanos();
           LegacyPeer known = peers.get(peer);
           if (known == null) {
-            return CompletableFuture.completedFuture(Coverage.SILENT);
+            return CompletableFuture.completedFuture(Incomplete.SILENT);
           }
           if (known.isHeldOff(now)) {
-            return CompletableFuture.completedFuture(Coverage.LACKING);
+            return CompletableFuture.completedFuture(Incomplete.LACKING);
           }
           Attempt running = attempts.get(peer);
           boolean isSilent =
               running != null && !running.isAnswered && now - running.begun >= PATIENCE.toNanos();
           Long hangs = hanging.get(peer);
           if (isSilent || hangs != null && now - hangs < PATIENCE.toNanos()) {
-            return CompletableFuture.completedFuture(Coverage.SILENT);
+            return CompletableFuture.completedFuture(Incomplete.SILENT);
           }
           CompletableFuture<Coverage> result =
               asked.computeIfAbsent(peer, none -> new CompletableFuture<>());
           dispatch(secret, now);
-          return hangs == null ? result : CompletableFuture.completedFuture(Coverage.SILENT);
+          return hangs == null ? result : CompletableFuture.completedFuture(Incomplete.SILENT);
         });
   }
 
@@ -199,14 +200,13 @@ final class LegacyPull {
     for (Peer peer : members.peers()) {
       Optional<Probe> probe = lastProbe.apply(peer.wallet());
       Optional<PeerStatus> status = probe.flatMap(Probe::status);
-      LegacyPeer before = peers.get(peer.wallet());
       if (context.transport().kind(peer) != PeerKind.NATIVE) {
         peers.remove(peer.wallet());
       } else if (status.isPresent()) {
-        peers.put(
-            peer.wallet(), LegacyPeer.of(peer, status.get(), before, values.getAsLong(), now));
-      } else if (probe.isPresent() && before != null) {
-        before.markUnreachable();
+        LegacyPeer known = peers.computeIfAbsent(peer.wallet(), _ -> new LegacyPeer(now));
+        known.probed(peer, status.get(), values.getAsLong());
+      } else if (probe.isPresent() && peers.containsKey(peer.wallet())) {
+        peers.get(peer.wallet()).markUnreachable();
       }
     }
     peers.values().forEach(peer -> peer.lookIn(incarnation));
@@ -227,7 +227,7 @@ final class LegacyPull {
     // Who is no member any more can't be waited for.
     for (Wallet gone : asked.keySet().stream().filter(one -> !peers.containsKey(one)).toList()) {
       CompletableFuture<Coverage> result = asked.remove(gone);
-      unsent.add(() -> result.complete(Coverage.SILENT));
+      unsent.add(() -> result.complete(Incomplete.SILENT));
     }
   }
 
@@ -273,9 +273,9 @@ final class LegacyPull {
           LegacyPeer peer = attempt.from;
           peer.reported(status);
           if (!peer.serves()) {
-            finish(attempt, Coverage.SILENT);
+            finish(attempt, Incomplete.SILENT);
           } else if (!peer.isDue(attempt.begun) && lacksNothing(attempt)) {
-            finish(attempt, new Coverage(Coverage.Kind.COMPLETE, peer.refused()));
+            finish(attempt, new Coverage.Complete(peer.refused()));
           } else {
             return true;
           }
@@ -344,7 +344,7 @@ final class LegacyPull {
                 attempt.refusals,
                 context.settings().interval(),
                 context.ticker().nanos());
-            finish(attempt, new Coverage(Coverage.Kind.COMPLETE, attempt.from.refused()));
+            finish(attempt, new Coverage.Complete(attempt.from.refused()));
           }
           return null;
         });
@@ -397,7 +397,7 @@ final class LegacyPull {
           attempt.wallet(),
           why);
     }
-    finish(attempt, answers ? Coverage.LACKING : Coverage.SILENT);
+    finish(attempt, answers ? Incomplete.LACKING : Incomplete.SILENT);
   }
 
   private void finish(Attempt attempt, Coverage coverage) {

@@ -23,7 +23,9 @@ class LegacyPeerTest {
   private final LegacyPeer peer = look(status(true, KEYS), null, KEYS);
 
   private static LegacyPeer look(PeerStatus status, LegacyPeer before, long values) {
-    return LegacyPeer.of(null, status, before, values, NOW);
+    LegacyPeer known = before == null ? new LegacyPeer(NOW) : before;
+    known.probed(null, status, values);
+    return known;
   }
 
   private void pull(Duration took) {
