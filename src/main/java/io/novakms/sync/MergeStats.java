@@ -90,12 +90,9 @@ public final class MergeStats {
   /** Why records were skipped or rejected, with how many were. */
   private Map<String, Long> reasons() {
     Map<String, Long> reasons = new TreeMap<>();
-    outcomes.forEach(
-        (outcome, count) -> {
-          if (!outcome.isMerged()) {
-            reasons.put(outcome.code(), count);
-          }
-        });
+    outcomes.keySet().stream()
+        .filter(outcome -> !outcome.isMerged())
+        .forEach(outcome -> reasons.put(outcome.code(), outcomes.get(outcome)));
     rejections.forEach((why, count) -> reasons.put(why.word(), count));
     return reasons;
   }

@@ -3,8 +3,6 @@ package io.novakms.sync;
 import io.novakms.model.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Waits for results that are recorded elsewhere when they arrive. */
@@ -19,9 +17,8 @@ public final class Waits {
   /** Returns when {@code work} has ended in any way, or {@code time} has passed. */
   public static void atMost(Duration time, CompletableFuture<?> work, Scheduler scheduler) {
     try {
-      scheduler.await(work, time);
-    } catch (TimeoutException | ExecutionException e) {
-      // The caller goes on with what is known.
+      // Either way, the caller goes on with what is known.
+      scheduler.succeedsWithin(work, time);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

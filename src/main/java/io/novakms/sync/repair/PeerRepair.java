@@ -58,7 +58,8 @@ final class PeerRepair {
    * @param isCaughtUp whether the peer has caught up
    */
   void equalAt(long head, boolean isCaughtUp, long now, long next) {
-    inSync(isCaughtUp, now);
+    isInSync = isCaughtUp;
+    inSyncAt = now;
     deliveredTo = Math.max(deliveredTo, head);
     if (isCaughtUp) {
       exchangedTo = Math.max(exchangedTo, head);
@@ -71,7 +72,8 @@ final class PeerRepair {
   void ended(RepairSession.Result result, long head, long next) {
     failures = 0;
     isDiffering = result.buckets() > 0;
-    inSync(result.isComplete() && result.isCaughtUp(), begun);
+    isInSync = result.isComplete() && result.isCaughtUp();
+    inSyncAt = begun;
     due = next;
     if (isInSync) {
       exchangedTo = Math.max(exchangedTo, result.isEqual() ? head : deliveredAtStart);
@@ -95,11 +97,6 @@ final class PeerRepair {
   /** Returns this peer's position for {@link ChangeFeed#exchanged}. */
   long exchangedTo() {
     return exchangedTo;
-  }
-
-  private void inSync(boolean is, long when) {
-    isInSync = is;
-    inSyncAt = when;
   }
 
   /** Whether this node has had, within that time, all that a peer that has caught up held. */

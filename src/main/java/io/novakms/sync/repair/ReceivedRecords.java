@@ -54,8 +54,7 @@ public final class ReceivedRecords {
     boolean mayLack = stats.rejectedByLimits() > 0;
     offered.stream()
         .filter(record -> !stored.get(record.bucket()).contains(record.hash()))
-        .forEach(
-            stats.rejected() == 0 ? refused::noteMerged : record -> refused.note(record, mayLack));
+        .forEach(record -> refused.note(record, mayLack, stats.rejected() == 0));
     return stats;
   }
 

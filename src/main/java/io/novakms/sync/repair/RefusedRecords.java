@@ -65,20 +65,6 @@ public final class RefusedRecords {
   }
 
   /**
-   * Remembers a record that was received and is not stored.
-   *
-   * @param lacking whether it may be a record that this node should have
-   */
-  void note(OfferedRecord record, boolean lacking) {
-    remember(record, lacking, false);
-  }
-
-  /** Remembers a record that was merged, but lost to a newer one or was past its retention. */
-  void noteMerged(OfferedRecord record) {
-    remember(record, false, true);
-  }
-
-  /**
    * Returns whether the {@linkplain #waiting waiting} record may have failed a check. A merged
    * record counts as delivered instead: otherwise its sender could never forget a tombstone that
    * this node has already forgotten.
@@ -88,7 +74,13 @@ public final class RefusedRecords {
     return refused == null || !refused.isMerged();
   }
 
-  private synchronized void remember(OfferedRecord record, boolean lacking, boolean isMerged) {
+  /**
+   * Remembers a record that was received and is not stored.
+   *
+   * @param lacking whether it may be a record that this node should have
+   * @param isMerged whether it was merged, but lost to a newer one or was past its retention
+   */
+  synchronized void note(OfferedRecord record, boolean lacking, boolean isMerged) {
     Refused before = remove(record.hash());
     int times = before == null ? 0 : before.times() + 1;
     boolean early = lacking && record.updatedAtMs() > clock.millis() + maxSkewMs;
@@ -138,11 +130,8 @@ public final class RefusedRecords {
   private Refused remove(long hash) {
     Refused before = byHash.remove(hash);
     if (before != null) {
-      Set<Long> others = byBucket.get(before.bucket());
-      others.remove(hash);
-      if (others.isEmpty()) {
-        byBucket.remove(before.bucket());
-      }
+      byBucket.get(before.bucket()).remove(hash);
+      byBucket.remove(before.bucket(), Set.of());
     }
     return before;
   }

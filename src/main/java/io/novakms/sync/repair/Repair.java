@@ -229,7 +229,8 @@ public final class Repair {
     }
     return members.peers().stream()
         .filter(peer -> peers.containsKey(peer.wallet()) || !answersAs(peer, PeerKind.NATIVE))
-        .mapToLong(peer -> deliveredTo(peer.wallet()))
+        .map(peer -> peers.get(peer.wallet()))
+        .mapToLong(state -> state == null ? ChangeFeed.START : state.deliveredTo())
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -244,11 +245,6 @@ public final class Repair {
         .mapToLong(state -> state == null ? ChangeFeed.START : state.exchangedTo())
         .min()
         .orElse(ChangeFeed.START);
-  }
-
-  private long deliveredTo(Wallet peer) {
-    PeerRepair state = peers.get(peer);
-    return state == null ? ChangeFeed.START : state.deliveredTo();
   }
 
   private boolean answersAs(Peer peer, PeerKind kind) {

@@ -69,7 +69,7 @@ final class RepairSession {
   private boolean isRefused;
   private boolean isPostponed;
 
-  private volatile CompletableFuture<?> call;
+  private volatile CompletableFuture<?> call = CompletableFuture.completedFuture(null);
   private volatile long askedAt;
   private volatile boolean cancelled;
 
@@ -158,10 +158,7 @@ final class RepairSession {
   /** Cancels the request under way, and sends no more. */
   void cancel() {
     cancelled = true;
-    CompletableFuture<?> now = call;
-    if (now != null) {
-      now.cancel(true);
-    }
+    call.cancel(true);
   }
 
   /** Returns whether the request under way should have ended by itself. */

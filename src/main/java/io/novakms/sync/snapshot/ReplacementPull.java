@@ -41,16 +41,7 @@ public final class ReplacementPull {
   /** A copy counts only while the member's state and this node's memory stay the same. */
   private record Conditions(String state, SecretHash secret, long ownIncarnation) {}
 
-  private static final class Copy {
-    final Conditions conditions;
-    final SnapshotTransfer transfer;
-    boolean isComplete;
-
-    Copy(Conditions conditions, SnapshotTransfer transfer) {
-      this.conditions = conditions;
-      this.transfer = transfer;
-    }
-  }
+  private record Copy(Conditions conditions, SnapshotTransfer transfer) {}
 
   /** Creates a pull of which one {@link #attempt} takes at most {@code attemptTime}. */
   public ReplacementPull(
@@ -104,7 +95,7 @@ public final class ReplacementPull {
         .filter(
             member ->
                 current(member, conditions(secret, whole.get(member)))
-                    .filter(copy -> copy.isComplete)
+                    .filter(SnapshotTransfer::isComplete)
                     .isPresent())
         .collect(Collectors.toSet());
   }
@@ -121,7 +112,7 @@ public final class ReplacementPull {
 
   /** Cancels the requests in flight. The next {@link #attempt} resumes their transfers. */
   public void pause() {
-    copies.values().forEach(copy -> copy.transfer.cancel());
+    copies.values().forEach(copy -> copy.transfer().cancel());
     transfers.endLoading();
     failure = Optional.empty();
   }
@@ -135,39 +126,40 @@ public final class ReplacementPull {
   private boolean continues(VerifiedSecret secret, Peer peer, String state, long end)
       throws InterruptedException {
     Conditions conditions = conditions(secret, state);
-    Optional<Copy> copy =
+    Optional<SnapshotTransfer> transfer =
         current(peer.wallet(), conditions)
             .or(() -> statuses.apply(peer.wallet()).map(s -> begin(secret, peer, s, conditions)))
-            .filter(begun -> !begun.isComplete);
-    if (copy.isEmpty()) {
+            .filter(begun -> !begun.isComplete());
+    if (transfer.isEmpty()) {
       return false;
     }
-    SnapshotTransfer.End ended = copy.get().transfer.run(peer, end, transfers::reportLoading);
-    copy.get().isComplete = ended.outcome() == Outcome.COMPLETE;
+    SnapshotTransfer.End ended = transfer.get().run(peer, end, transfers::reportLoading);
     if (ended.outcome() == Outcome.FAILED || ended.outcome() == Outcome.TOO_LARGE) {
       failure = Optional.of("Copying from member " + peer.wallet() + " failed: " + ended.detail());
     }
     return ended.outcome() == Outcome.RUNNING;
   }
 
-  private Copy begin(VerifiedSecret secret, Peer peer, PeerStatus status, Conditions conditions) {
-    SnapshotTransfer.Source source =
-        new SnapshotTransfer.Source(
-            peer, status, true, attemptTime.multipliedBy(ATTEMPTS_PER_TURN));
-    Copy copy =
-        new Copy(
-            conditions, new SnapshotTransfer(context, intake, secret, source, Optional.empty()));
-    Optional.ofNullable(copies.put(peer.wallet(), copy)).ifPresent(old -> old.transfer.cancel());
-    return copy;
+  private SnapshotTransfer begin(
+      VerifiedSecret secret, Peer peer, PeerStatus status, Conditions conditions) {
+    Duration turn = attemptTime.multipliedBy(ATTEMPTS_PER_TURN);
+    SnapshotTransfer.Source source = new SnapshotTransfer.Source(peer, status, true, turn);
+    SnapshotTransfer transfer =
+        new SnapshotTransfer(context, intake, secret, source, Optional.empty());
+    Optional.ofNullable(copies.put(peer.wallet(), new Copy(conditions, transfer)))
+        .ifPresent(old -> old.transfer().cancel());
+    return transfer;
   }
 
   private boolean isRunning(Peer peer) {
     Copy copy = copies.get(peer.wallet());
-    return copy != null && copy.transfer.isRunning();
+    return copy != null && copy.transfer().isRunning();
   }
 
-  private Optional<Copy> current(Wallet member, Conditions now) {
-    return Optional.ofNullable(copies.get(member)).filter(copy -> copy.conditions.equals(now));
+  private Optional<SnapshotTransfer> current(Wallet member, Conditions now) {
+    return Optional.ofNullable(copies.get(member))
+        .filter(copy -> copy.conditions().equals(now))
+        .map(Copy::transfer);
   }
 
   private Conditions conditions(VerifiedSecret secret, String state) {

@@ -16,8 +16,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -93,9 +91,8 @@ public final class SnapshotOnDemand {
     CompletableFuture<PeerStatus> answer = context.transport().status(peer);
     try {
       Duration left = Duration.ofNanos(end - context.ticker().nanos());
-      return Optional.of(context.scheduler().await(answer, left));
-    } catch (ExecutionException | TimeoutException e) {
-      return Optional.empty();
+      boolean isAnswered = context.scheduler().succeedsWithin(answer, left);
+      return isAnswered ? Optional.of(answer.join()) : Optional.empty();
     } finally {
       answer.cancel(true);
     }

@@ -136,20 +136,15 @@ public final class SnapshotPull {
    * @return why that could not be done now; empty where it is done
    */
   public Optional<NotReady> prepare(VerifiedSecret secret) {
-    return alone(
-        () -> {
-          beginUnlessUnder(secret);
-          return Optional.empty();
-        });
+    return runAlone(() -> beginUnlessUnder(secret));
   }
 
   /** What is stored is about to be set aside: the next call begins as after a change of secret. */
   public void leave() {
-    alone(
+    runAlone(
         () -> {
           end();
           under = null;
-          return Optional.empty();
         });
   }
 
@@ -161,11 +156,7 @@ public final class SnapshotPull {
     isReturning = true;
     round.incrementAndGet();
     wasRestoredBeforeAbsence = context.catchUp().trust().isRestored();
-    alone(
-        () -> {
-          forgetSources();
-          return Optional.empty();
-        });
+    runAlone(this::forgetSources);
   }
 
   /** Ends the effect of {@link #noteAbsence}, because no other member is left. */
@@ -245,6 +236,14 @@ public final class SnapshotPull {
       completeUnder = null;
     }
     return isSkipped;
+  }
+
+  private Optional<NotReady> runAlone(Runnable work) {
+    return alone(
+        () -> {
+          work.run();
+          return Optional.empty();
+        });
   }
 
   private Optional<NotReady> alone(Supplier<Optional<NotReady>> work) {
@@ -396,19 +395,13 @@ public final class SnapshotPull {
     }
   }
 
-  private void finishDigestLater(VerifiedSecret secret) {
-    try {
-      context.scheduler().execute(() -> continueDigest(secret));
-    } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "no thread builds the digest; the next tick continues");
-    }
-  }
-
   private void continueDigest(VerifiedSecret secret) {
     try {
       if (!intake.buildDigest(secret)) {
-        finishDigestLater(secret);
+        context.scheduler().execute(() -> continueDigest(secret));
       }
+    } catch (RejectedExecutionException e) {
+      LOG.log(Level.DEBUG, "no thread builds the digest; the next tick continues");
     } catch (KmsException e) {
       LOG.log(Level.DEBUG, "the digest is no longer needed: {0}", e.getMessage());
     }

@@ -134,8 +134,7 @@ final class SnapshotSources {
 
   /** Whether every member was asked in this round, and waits for a snapshot itself. */
   boolean allWait(PeerSet peers) {
-    return noneServes(peers)
-        && peers.peers().stream().map(Peer::wallet).allMatch(waiting::contains);
+    return noneServes(peers) && waiting.containsAll(peers.wallets());
   }
 
   /** What is missing after an attempt; where each peer was tried, the next one begins a round. */

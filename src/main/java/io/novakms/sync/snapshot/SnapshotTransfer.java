@@ -116,6 +116,10 @@ final class SnapshotTransfer {
     return ended.get();
   }
 
+  boolean isComplete() {
+    return lastEnd.outcome() == Outcome.COMPLETE;
+  }
+
   /** Returns whether the peer has its turn. */
   boolean isRunning() {
     return turn.isRunning();

@@ -27,7 +27,6 @@ final class StatusPoll implements AutoCloseable {
   private final AwaitableQueue<Answer> answers;
   private final List<CompletableFuture<PeerStatus>> calls = new ArrayList<>();
   private final Map<Peer, Long> silent = new LinkedHashMap<>();
-  private int asked;
 
   /**
    * The outcome of asking a peer.
@@ -46,7 +45,7 @@ final class StatusPoll implements AutoCloseable {
 
   /** Whether a peer's answer is still to be returned. */
   boolean hasNext() {
-    return asked < order.size() || !silent.isEmpty();
+    return calls.size() < order.size() || !silent.isEmpty();
   }
 
   /**
@@ -56,8 +55,8 @@ final class StatusPoll implements AutoCloseable {
    * @return empty where none came in that time
    */
   Optional<Answer> next(long nanos) throws InterruptedException {
-    while (nanos > 0 && asked < order.size() && silent.size() < AT_ONCE) {
-      askOne(order.get(asked++));
+    while (nanos > 0 && calls.size() < order.size() && silent.size() < AT_ONCE) {
+      askOne(order.get(calls.size()));
     }
     Optional<Answer> next = answers.poll(Duration.ofNanos(nanos));
     next.ifPresent(answer -> silent.remove(answer.peer()));

@@ -17,7 +17,7 @@ class RefusedRecordsTest {
   void waitGrowsWithEachRefusalAndEnds() {
     Duration wait = RefusedRecords.FIRST;
     for (int times = 0; times < 12; times++) {
-      refused.note(record(1, 0), true);
+      refused.note(record(1, 0), true, false);
       time.advance(wait.minusMillis(1));
       assertThat(refused.waiting(5)).containsExactly(1L);
       assertThat(refused.mayLack(5)).isTrue();
@@ -32,8 +32,8 @@ class RefusedRecordsTest {
   @Test
   void recordOfTheFutureWaitsForItsTimeHoweverOftenItWasRefused() {
     long at = time.millis() + Duration.ofMinutes(10).toMillis();
-    refused.note(record(1, at), true);
-    refused.note(record(1, at), true);
+    refused.note(record(1, at), true, false);
+    refused.note(record(1, at), true, false);
 
     time.advance(Duration.ofMinutes(10).minus(SKEW).minusMillis(1));
     assertThat(refused.waiting(5)).containsExactly(1L);
@@ -43,7 +43,7 @@ class RefusedRecordsTest {
 
   @Test
   void recordThatWasOnlyOlderIsNotLacking() {
-    refused.note(record(1, 0), false);
+    refused.note(record(1, 0), false, false);
 
     assertThat(refused.waiting(5)).containsExactly(1L);
     assertThat(refused.mayLack(5)).isFalse();
@@ -53,7 +53,7 @@ class RefusedRecordsTest {
   @Test
   void onlyABoundedNumberIsRemembered() {
     for (int i = 0; i < 3 * RefusedRecords.MOST; i++) {
-      refused.note(record(i, 0), true);
+      refused.note(record(i, 0), true, false);
     }
 
     assertThat(refused.lacking()).isEqualTo(RefusedRecords.MOST);
