@@ -1,6 +1,5 @@
 package io.novakms.message;
 
-import io.novakms.store.DataRecord;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -16,11 +15,6 @@ import tools.jackson.databind.node.ObjectNode;
 public record ProposalData(Ballot ballot, Optional<JsonNode> record, RecentWrites past) {
   private static final String BALLOT = "ballot";
   private static final String RECORD = "record";
-
-  /** What is sent of a proposal. */
-  public static ProposalData of(Ballot ballot, Optional<DataRecord> record, RecentWrites past) {
-    return new ProposalData(ballot, record.map(StoredRecord::toJson), past);
-  }
 
   /**
    * Reads one.

@@ -64,18 +64,13 @@ final class ClaimJournal implements ClaimLog.Keeper {
   private static final class Copy {
     final ClaimLog log;
     boolean isFilled;
-    Standing standing = Standing.INCOMPLETE;
+    Standing standing;
     CompletableFuture<Void> durable = ClaimWriter.DONE;
 
-    Copy(ClaimLog log) {
+    Copy(ClaimLog log, Standing standing, boolean isFilled) {
       this.log = log;
-    }
-
-    static Copy filled(ClaimLog log, Standing standing) {
-      Copy filled = new Copy(log);
-      filled.isFilled = true;
-      filled.standing = standing;
-      return filled;
+      this.standing = standing;
+      this.isFilled = isFilled;
     }
   }
 
@@ -102,7 +97,8 @@ final class ClaimJournal implements ClaimLog.Keeper {
     if (log != lastOpened && log.isFollowing()) {
       // A healed journal has taken the entries over.
       copy =
-          copy.filter(failed -> failed.isFilled).map(failed -> Copy.filled(log, failed.standing));
+          copy.filter(failed -> failed.isFilled)
+              .map(failed -> new Copy(log, failed.standing, true));
     } else if (log != lastOpened) {
       restore(log, stored, lastOpened == null);
     }
@@ -110,7 +106,7 @@ final class ClaimJournal implements ClaimLog.Keeper {
     copy = copy.filter(open -> open.log == log && log.isFollowing());
     if (mayWrite.test(log.loaded().hadAny()) && copy.isEmpty()) {
       log.begin(this);
-      copy = Optional.of(new Copy(log));
+      copy = Optional.of(new Copy(log, Standing.INCOMPLETE, false));
       fill(copy.get(), Optional.empty());
     }
     copy.filter(open -> open.isFilled).ifPresent(this::writeStanding);
@@ -147,7 +143,7 @@ final class ClaimJournal implements ClaimLog.Keeper {
       member.traces.inherit(former.sinceMs());
       log.resume(this);
       member.recovery.restored(former.incarnation(), former.membership());
-      copy = Optional.of(Copy.filled(log, former));
+      copy = Optional.of(new Copy(log, former, true));
     }
   }
 
@@ -165,14 +161,12 @@ final class ClaimJournal implements ClaimLog.Keeper {
     copy = Optional.empty();
     List<Map.Entry<RecordKey, Kept>> step =
         open.log.isFollowing() ? member.memory.after(last, STEP_KEYS) : List.of();
-    Optional<RecordKey> reached = last;
     long bytes = 0;
     int keys = 0;
     for (; keys < step.size() && bytes < STEP_BYTES; keys++) {
       RecordKey key = step.get(keys).getKey();
       describe(key.app(), key.key(), entry -> member.memory.writer.write(() -> entry));
       bytes += step.get(keys).getValue().bytes(key);
-      reached = Optional.of(key);
     }
     CompletableFuture<Void> written = member.memory.writer.durable();
     copy = Optional.of(open);
@@ -180,7 +174,7 @@ final class ClaimJournal implements ClaimLog.Keeper {
     if (open.isFilled) {
       writeStanding(open);
     } else {
-      Optional<RecordKey> next = reached;
+      Optional<RecordKey> next = Optional.of(step.get(keys - 1).getKey());
       written.whenCompleteAsync((_, _) -> fill(open, next), executor);
     }
   }

@@ -1,6 +1,8 @@
 package io.novakms.sync.claim;
 
 import io.novakms.model.AppId;
+import io.novakms.sync.claim.ClaimSender.Call;
+import io.novakms.sync.claim.Operation.Round;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,10 +14,8 @@ import java.util.Map;
  * because a member refuses requests beyond a peer's share, and would then also refuse pushes of
  * plain writes. Requests that wait share the next message. Apps take turns, so that one app's flood
  * does not delay another. Thread-safe.
- *
- * @param <R> the type of the requests
  */
-final class ClaimLane<R extends ClaimLane.Request> {
+final class ClaimLane {
   /** Half of the requests that a member takes from a peer at once. */
   static final int AT_ONCE = 8;
 
@@ -25,29 +25,14 @@ final class ClaimLane<R extends ClaimLane.Request> {
   private final int maxUnderWay;
 
   /** The size of the message that carries each round's request now. */
-  private final Map<Object, Long> inFlight = new HashMap<>();
-
-  /** A request for the member. Its methods must take no lock. */
-  interface Request {
-    AppId app();
-
-    /** Returns the round that it belongs to. At most one request of a round waits. */
-    Object round();
-
-    boolean isProposal();
-
-    long bytes();
-
-    /** Returns whether its response is no longer needed. */
-    boolean isOver();
-  }
+  private final Map<Round, Long> inFlight = new HashMap<>();
 
   /** Proposals go first, so that a long queue finishes operations before it begins new ones. */
-  private final class OfApp {
-    private final Map<Object, R> proposals = new LinkedHashMap<>();
-    private final Map<Object, R> claims = new LinkedHashMap<>();
+  private static final class OfApp {
+    private final Map<Round, Call> proposals = new LinkedHashMap<>();
+    private final Map<Round, Call> claims = new LinkedHashMap<>();
 
-    Map<Object, R> next() {
+    Map<Round, Call> next() {
       return proposals.isEmpty() ? claims : proposals;
     }
   }
@@ -57,12 +42,12 @@ final class ClaimLane<R extends ClaimLane.Request> {
   }
 
   /** Returns the size of the message that is under way with a request of {@code round}, or 0. */
-  synchronized long bytesInFlight(Object round) {
+  synchronized long bytesInFlight(Round round) {
     return inFlight.getOrDefault(round, 0L);
   }
 
-  /** Queues {@code request}. */
-  synchronized void add(R request) {
+  /** Queues {@code request}. At most one request of a round waits. */
+  synchronized void add(Call request) {
     OfApp app = waiting.computeIfAbsent(request.app(), none -> new OfApp());
     (request.isProposal() ? app.proposals : app.claims).putIfAbsent(request.round(), request);
   }
@@ -73,12 +58,12 @@ final class ClaimLane<R extends ClaimLane.Request> {
    * @param maxBytes does not apply to a single request
    * @return an empty list if no message is to be sent now
    */
-  synchronized List<R> take(int maxRequests, long maxBytes) {
-    List<R> message = new ArrayList<>();
+  synchronized List<Call> take(int maxRequests, long maxBytes) {
+    List<Call> message = new ArrayList<>();
     long bytes = 0;
     while (underWay < maxUnderWay && message.size() < maxRequests && !waiting.isEmpty()) {
       OfApp app = waiting.values().iterator().next();
-      R oldest = app.next().values().iterator().next();
+      Call oldest = app.next().values().iterator().next();
       if (!oldest.isOver()) {
         bytes += oldest.bytes();
         if (bytes > maxBytes && !message.isEmpty()) {
@@ -94,14 +79,14 @@ final class ClaimLane<R extends ClaimLane.Request> {
     }
     if (!message.isEmpty()) {
       underWay++;
-      long total = message.stream().mapToLong(Request::bytes).sum();
+      long total = message.stream().mapToLong(Call::bytes).sum();
       message.forEach(request -> inFlight.put(request.round(), total));
     }
     return message;
   }
 
   /** Notes that a message was answered or has failed. */
-  synchronized void ended(List<R> message) {
+  synchronized void ended(List<Call> message) {
     message.forEach(request -> inFlight.remove(request.round()));
     underWay--;
   }

@@ -285,7 +285,7 @@ final class ClaimMemory {
         (recordKey, kept) -> {
           long unused = ticker.nanos() - kept.usedAt();
           if (settle(recordKey, stored.apply(recordKey))) {
-            tryToForget(recordKey);
+            forget(recordKey);
           } else if (unused >= staleNanos) {
             left.add(recordKey);
           }
@@ -293,21 +293,17 @@ final class ClaimMemory {
     return left;
   }
 
-  private void tryToForget(RecordKey recordKey) {
-    try {
-      forget(recordKey);
-    } catch (KmsException e) {
-      // The journal reports its problem itself, and keeping a key for longer is safe.
-    }
-  }
-
   private synchronized void forget(RecordKey recordKey) {
     Kept kept = of(recordKey);
     boolean isOver = ticker.nanos() - kept.usedAt() > RecentWrites.KEPT.toNanos();
     if (isOver && kept.accepted().record().isEmpty() && kept != Kept.NOTHING) {
-      writer.write(() -> ClaimCodec.forgotten(recordKey));
-      claims.remove(recordKey);
-      count(recordKey, -1, -kept.bytes(recordKey));
+      try {
+        writer.write(() -> ClaimCodec.forgotten(recordKey));
+        claims.remove(recordKey);
+        count(recordKey, -1, -kept.bytes(recordKey));
+      } catch (KmsException e) {
+        // The journal reports its problem itself, and keeping a key for longer is safe.
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package io.novakms.sync.claim;
 
 import io.novakms.message.Ballot;
-import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ClaimResponse;
 import io.novakms.message.ClaimResponse.Verdict;
@@ -19,7 +18,6 @@ import io.novakms.store.KeyRecordName;
 import io.novakms.sync.MemberWait;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.ClaimWriter.Written;
 import io.novakms.sync.claim.Found.Answer;
 import io.novakms.sync.claim.Operation.Reply;
@@ -48,6 +46,7 @@ final class ClaimNetwork implements Operation.Network {
   final NodeTurns turns;
 
   final RunningProposals proposals;
+  final ClaimSender sender;
 
   private final SyncContext context;
   private final ClaimMember member;
@@ -55,7 +54,6 @@ final class ClaimNetwork implements Operation.Network {
   private final Duration timeout;
   private final RandomGenerator random;
   private final LongAdder rounds = new LongAdder();
-  private final ClaimSender sender;
 
   /**
    * A network of the members.
@@ -90,19 +88,6 @@ final class ClaimNetwork implements Operation.Network {
       turns.accepted(request.recordKey(), request.view().member());
     }
     return response;
-  }
-
-  /** Returns the handler of peers' {@link ClaimBatch} requests. */
-  SyncHandler batchHandler() {
-    return new ClaimBatchHandler(
-        this::answer,
-        member.incarnations::own,
-        Payload.batchBytes(context.settings().maxPayloadBytes()));
-  }
-
-  /** Runs {@code work}, which must not wait. The operations that it starts share their messages. */
-  void gather(Runnable work) {
-    sender.gather(work);
   }
 
   /** Bounds an operation that no request waits for; see {@link MemberWait}. */

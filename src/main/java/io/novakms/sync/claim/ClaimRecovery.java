@@ -84,12 +84,9 @@ final class ClaimRecovery {
     now.remove(self);
     long nanos = ticker.nanos();
     left.values().removeIf(at -> nanos - at > lease.toNanos());
-    Set<Wallet> gone = new HashSet<>(others);
+    // A coordinated membership change itself keeps the majorities intersecting.
+    Set<Wallet> gone = new HashSet<>(records.memberships().isCoordinated() ? Set.of() : others);
     gone.removeAll(now);
-    if (records.memberships().isCoordinated()) {
-      // The membership change itself keeps the majorities intersecting.
-      gone.clear();
-    }
     gone.forEach(member -> left.put(member, nanos));
     others = Set.copyOf(now);
     isKnown = true;
@@ -215,11 +212,8 @@ final class ClaimRecovery {
         .filter(one -> records.isLost(Set.of(one)) || haveBallotsEnded && records.isGivenUp(one))
         .forEach(recovery::lost);
     return records.isFirst()
-        || recovery.waitingFor(incarnations.own(), others).isEmpty() && hasRecoveredInChange();
-  }
-
-  private boolean hasRecoveredInChange() {
-    return recovery.waitingInChange(incarnations.own(), records.memberships()).isEmpty();
+        || recovery.waitingFor(incarnations.own(), others).isEmpty()
+            && recovery.waitingInChange(incarnations.own(), records.memberships()).isEmpty();
   }
 
   private void startOver() {

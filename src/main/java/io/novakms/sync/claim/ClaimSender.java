@@ -44,14 +44,14 @@ final class ClaimSender {
   private final AtomicInteger gathering = new AtomicInteger();
 
   /** Large proposals go to a peer one message at a time, and other requests pass them. */
-  private record Lanes(ClaimLane<Call> small, ClaimLane<Call> large) {
-    Lanes() {
-      this(new ClaimLane<>(ClaimLane.AT_ONCE), new ClaimLane<>(1));
-    }
+  private static final class Lanes {
+    final ClaimLane small = new ClaimLane(ClaimLane.AT_ONCE);
+    final ClaimLane large = new ClaimLane(1);
   }
 
   /**
-   * The request of one round.
+   * The request of one round. Its methods must take no lock, because a lane calls them under its
+   * own.
    *
    * @param entry the request as an entry of a batch
    * @param bytes the size of that entry
@@ -63,20 +63,17 @@ final class ClaimSender {
       ClaimRequest request,
       ObjectNode entry,
       long bytes,
-      BiConsumer<Wallet, ClaimResponse> onResponse)
-      implements ClaimLane.Request {
-    @Override
-    public AppId app() {
+      BiConsumer<Wallet, ClaimResponse> onResponse) {
+    AppId app() {
       return request.recordKey().owner();
     }
 
-    @Override
-    public boolean isProposal() {
+    boolean isProposal() {
       return request.proposal().isPresent();
     }
 
-    @Override
-    public boolean isOver() {
+    /** Returns whether its response is no longer needed. */
+    boolean isOver() {
       return operation.isOver(round);
     }
   }
@@ -91,7 +88,7 @@ final class ClaimSender {
   /** Sends {@code call} to {@code peer} in its turn, unless its round is over by then. */
   void submit(Wallet peer, Call call) {
     Lanes both = lanes.computeIfAbsent(peer, none -> new Lanes());
-    ClaimLane<Call> lane = Payload.isBulk(call.bytes()) ? both.large() : both.small();
+    ClaimLane lane = Payload.isBulk(call.bytes()) ? both.large : both.small;
     if (isStillTravelling(call, lane.bytesInFlight(call.round()))) {
       return;
     }
@@ -133,13 +130,13 @@ final class ClaimSender {
     for (Peer peer : members.peers()) {
       Lanes both = lanes.get(peer.wallet());
       if (both != null) {
-        drain(peer, both.small());
-        drain(peer, both.large());
+        drain(peer, both.small);
+        drain(peer, both.large);
       }
     }
   }
 
-  private void drain(Peer peer, ClaimLane<Call> lane) {
+  private void drain(Peer peer, ClaimLane lane) {
 
     long maxBytes = Payload.batchBytes(context.settings().maxPayloadBytes());
     List<Call> calls = lane.take(ClaimBatch.MAX_ENTRIES, maxBytes);
@@ -150,7 +147,7 @@ final class ClaimSender {
   }
 
   /** A message has one master secret and one view, so calls with others return to the queue. */
-  private static List<Call> likeFirst(List<Call> calls, ClaimLane<Call> lane) {
+  private static List<Call> likeFirst(List<Call> calls, ClaimLane lane) {
     VerifiedSecret secret = calls.get(0).operation().secret();
     IncarnationView view = calls.get(0).request().view();
     Predicate<Call> fits =
@@ -161,7 +158,7 @@ final class ClaimSender {
     return calls.stream().filter(fits).toList();
   }
 
-  private void send(Peer peer, ClaimLane<Call> lane, List<Call> taken) {
+  private void send(Peer peer, ClaimLane lane, List<Call> taken) {
     List<Call> calls = likeFirst(taken, lane);
     Call first = calls.get(0);
     ObjectNode body =
@@ -177,7 +174,7 @@ final class ClaimSender {
   }
 
   private static void receive(
-      Wallet peer, ClaimLane<Call> lane, List<Call> calls, CompletableFuture<JsonNode> response) {
+      Wallet peer, ClaimLane lane, List<Call> calls, CompletableFuture<JsonNode> response) {
     List<Optional<ClaimResponse>> results = results(peer, calls.size(), response);
     calls.subList(results.size(), calls.size()).forEach(lane::add);
     for (int i = 0; i < results.size(); i++) {

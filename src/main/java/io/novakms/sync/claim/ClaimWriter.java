@@ -29,11 +29,6 @@ final class ClaimWriter {
   /** A result that nobody may rely on before {@code durable} has completed. */
   record Written<T>(T result, CompletableFuture<Void> durable) {}
 
-  /** Creates the writer of a node. */
-  ClaimWriter(DurableLog log) {
-    this(log::claims, log::gather, log::requireResponsiveDisk);
-  }
-
   /** Creates a writer from the three methods of a {@link DurableLog} that it needs. */
   ClaimWriter(Supplier<ClaimLog> log, Consumer<Runnable> gather, Runnable requireResponsiveDisk) {
     this.requireResponsiveDisk = requireResponsiveDisk;

@@ -25,6 +25,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.NativeMembers;
+import io.novakms.sync.Payload;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
@@ -79,11 +80,11 @@ public final class Claims {
   final DeltaPush push;
   final MemberJournals journals;
   final ClaimFetch fetch;
+  final WaitingRequests waiting;
 
   private final DataStore store;
   private final ClaimJournal journal;
   private final BooleanSupplier isUnusable;
-  private final WaitingRequests waiting;
   private final Duration timeout;
   private volatile Optional<VerifiedSecret> latest = Optional.empty();
   private volatile boolean areAllAble;
@@ -156,7 +157,9 @@ public final class Claims {
     this.isUnusable = durability.isUnusable();
     this.timeout = config.writes().timeout();
     this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
-    this.memory = new ClaimMemory(context.ticker(), new ClaimWriter(durability.log()));
+    DurableLog log = durability.log();
+    ClaimWriter writer = new ClaimWriter(log::claims, log::gather, log::requireResponsiveDisk);
+    this.memory = new ClaimMemory(context.ticker(), writer);
     this.recovery =
         new ClaimRecovery(
             incarnations,
@@ -175,20 +178,21 @@ public final class Claims {
     this.natives = around.natives();
     this.journal = new ClaimJournal(context.scheduler(), member, durability.mayWrite());
     this.fetch = new ClaimFetch(context, member, journal, around.lastProbe());
-    durability
-        .log()
-        .whenOpened(() -> context.scheduler().execute(() -> latest.ifPresent(journal::tryToKeep)));
+    log.whenOpened(() -> context.scheduler().execute(() -> latest.ifPresent(journal::tryToKeep)));
   }
 
   /** The handlers of peers' requests, by type. */
   public Map<String, SyncHandler> handlers() {
     SyncHandler claims = durably(this::vote);
+    long maxBytes = Payload.batchBytes(context.settings().maxPayloadBytes());
+    SyncHandler batches =
+        new ClaimBatchHandler(network::answer, member.incarnations::own, maxBytes);
     return Map.ofEntries(
         Map.entry(ClaimRequest.CLAIM, claims),
         Map.entry(ClaimRequest.ACCEPT, claims),
         Map.entry(ClaimRequest.LEDGER_CLAIM, claims),
         Map.entry(ClaimRequest.LEDGER_ACCEPT, claims),
-        Map.entry(ClaimBatch.TYPE, durably(network.batchHandler())),
+        Map.entry(ClaimBatch.TYPE, durably(batches)),
         Map.entry(ClaimPageRequest.TYPE, this::page));
   }
 

@@ -75,7 +75,7 @@ public final class ConditionalWrites implements ClaimedKeys {
     this.writes = writes;
     this.isJournalled = isJournalled;
     this.concern = settings.concern().atLeast(WriteConcern.MAJORITY);
-    this.turns = new KeyTurns(claims.context, claims.network, settings.timeout(), this::lost);
+    this.turns = new KeyTurns(claims, settings.timeout(), this::lost);
   }
 
   /**

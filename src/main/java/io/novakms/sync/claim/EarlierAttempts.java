@@ -59,7 +59,6 @@ record EarlierAttempts(KeyHistory history, WriteTrace trace, long timeMs) {
     if (isTooOld(earliestMs) || history.gapMs() >= Math.max(earliestMs, 1)) {
       return PlainAttempt.UNKNOWN;
     }
-    boolean isHeld = trace.heldMs() > 0;
     if (!history.hasPlainWriteSince(Math.max(trace.heldMs(), earliestMs))) {
       // Had a majority counted the record, the next claim would have found it.
       return PlainAttempt.INEFFECTIVE;
@@ -67,7 +66,7 @@ record EarlierAttempts(KeyHistory history, WriteTrace trace, long timeMs) {
     if (trace.isHeldByAll()) {
       return PlainAttempt.REPLACED;
     }
-    boolean mayBeHeld = isStored || isHeld || trace.heldSinceMs() >= earliestMs;
+    boolean mayBeHeld = isStored || trace.heldMs() > 0 || trace.heldSinceMs() >= earliestMs;
     return mayBeHeld ? PlainAttempt.UNKNOWN : PlainAttempt.INEFFECTIVE;
   }
 

@@ -52,7 +52,7 @@ record Found(
     Optional<DataRecord> found = last.record();
     VectorClock clock = found.map(DataRecord::version).orElse(VectorClock.EMPTY);
     for (Answer answer : answers) {
-      found = later(found, answer.record());
+      found = isLater(answer.record(), found) ? answer.record() : found;
       clock = clock.max(answer.record().map(DataRecord::version).orElse(VectorClock.EMPTY));
     }
     boolean isSettled =
@@ -86,10 +86,6 @@ record Found(
 
   private static boolean isSame(Optional<DataRecord> one, Optional<DataRecord> other) {
     return one.isPresent() == other.isPresent() && !isLater(one, other) && !isLater(other, one);
-  }
-
-  private static Optional<DataRecord> later(Optional<DataRecord> one, Optional<DataRecord> other) {
-    return isLater(other, one) ? other : one;
   }
 
   private static boolean isLater(Optional<DataRecord> one, Optional<DataRecord> other) {

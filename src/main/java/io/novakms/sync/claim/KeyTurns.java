@@ -74,16 +74,12 @@ final class KeyTurns {
   }
 
   /** Creates the turns of a node. {@code undecided} makes the exception for a given cause. */
-  KeyTurns(
-      SyncContext context,
-      ClaimNetwork network,
-      Duration timeout,
-      Function<String, UndecidedException> undecided) {
-    this.context = context;
-    this.network = network;
+  KeyTurns(Claims claims, Duration timeout, Function<String, UndecidedException> undecided) {
+    this.context = claims.context;
+    this.network = claims.network;
     this.timeout = timeout;
     this.undecided = undecided;
-    this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
+    this.waiting = claims.waiting;
   }
 
   /**
@@ -144,13 +140,11 @@ final class KeyTurns {
 
     /** Runs the operations whose keys are free. */
     void runFree(List<Turn> turns) {
-      List<Turn> free = new ArrayList<>();
-      for (Turn turn : turns) {
-        if (ends.putIfAbsent(turn.recordKey, turn.end) == null) {
-          free.add(turn);
-        }
-      }
-      network.gather(() -> free.forEach(this::start));
+      List<Turn> free =
+          turns.stream()
+              .filter(turn -> ends.putIfAbsent(turn.recordKey, turn.end) == null)
+              .toList();
+      network.sender.gather(() -> free.forEach(this::start));
       for (Turn turn : free) {
         await(turn, turn.operation).ifPresent(decided -> succeed(turn, decided));
         release(turn);

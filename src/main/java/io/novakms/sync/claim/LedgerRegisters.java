@@ -12,7 +12,6 @@ import io.novakms.store.KeyRecordName;
 import io.novakms.store.LedgerKeys;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.claim.Operation.Decided;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.ReplicatedWrites;
@@ -37,7 +36,6 @@ public final class LedgerRegisters {
   private final ReplicatedWrites writes;
   private final boolean isJournalled;
   private final Duration timeout;
-  private final WaitingRequests waiting;
 
   /**
    * Creates the registers of a node.
@@ -53,7 +51,6 @@ public final class LedgerRegisters {
     this.writes = writes;
     this.isJournalled = isJournalled;
     this.timeout = timeout;
-    this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
   }
 
   /**
@@ -71,7 +68,7 @@ public final class LedgerRegisters {
   public void awaitTurn(String key) {
     NodeTurns turns = claims.network.turns;
     // Turns only save work, so the update goes ahead however the wait ends.
-    waiting.await(
+    claims.waiting.await(
         turns.turn(new RecordKey(LedgerKeys.NAMESPACE, key)).handle((due, failure) -> true),
         turns.maxWait());
   }
@@ -141,10 +138,10 @@ public final class LedgerRegisters {
   }
 
   private Decided await(Operation operation) {
-    Optional<Decided> decided = waiting.await(operation.result(), timeout);
+    Optional<Decided> decided = claims.waiting.await(operation.result(), timeout);
     for (int waited = 1; waited < MAX_TIMEOUTS; waited++) {
       if (operation.wasOvertaken() || operation.hasProposed()) {
-        decided = decided.or(() -> waiting.await(operation.result(), timeout));
+        decided = decided.or(() -> claims.waiting.await(operation.result(), timeout));
       }
     }
     return decided.orElseThrow(

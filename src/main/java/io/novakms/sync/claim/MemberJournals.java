@@ -90,7 +90,7 @@ public final class MemberJournals {
             + " closed, an operator who trusts its disk must run 'nova-kms node"
             + " read-older-journal --node %s'";
     return peers.get().peers().stream()
-        .filter(this::needsConsent)
+        .filter(peer -> isClosedFor(Reason.JOURNAL_NEEDS_CONSENT, peer.wallet()))
         .map(peer -> consent.formatted(peer.wallet(), peer.url()))
         .collect(Collectors.joining("", "", isAnyLost ? LOST + remedy() : awaitedMembers()));
   }
@@ -137,19 +137,14 @@ public final class MemberJournals {
   }
 
   private String remedy() {
-    List<Optional<PeerDetails>> others = peers.get().wallets().stream().map(this::details).toList();
-    boolean isDamage =
-        others.stream()
-            .flatMap(known -> known.flatMap(PeerDetails::reason).stream())
-            .anyMatch(Reason.JOURNAL_DAMAGED.code()::equals);
-    return LossRemedies.step(isDamage, others.stream().anyMatch(Optional::isEmpty));
+    Set<Wallet> others = peers.get().wallets();
+    return LossRemedies.step(
+        others.stream().anyMatch(member -> isClosedFor(Reason.JOURNAL_DAMAGED, member)),
+        others.stream().map(this::details).anyMatch(Optional::isEmpty));
   }
 
-  private boolean needsConsent(Peer peer) {
-    return details(peer.wallet())
-        .flatMap(PeerDetails::reason)
-        .filter(Reason.JOURNAL_NEEDS_CONSENT.code()::equals)
-        .isPresent();
+  private boolean isClosedFor(Reason reason, Wallet member) {
+    return details(member).flatMap(PeerDetails::reason).filter(reason.code()::equals).isPresent();
   }
 
   private Optional<PeerDetails> details(Wallet member) {

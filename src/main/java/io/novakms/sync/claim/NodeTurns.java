@@ -1,8 +1,6 @@
 package io.novakms.sync.claim;
 
 import io.novakms.message.RecordKey;
-import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.sync.SyncContext;
 import java.time.Duration;
@@ -11,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Lets the nodes that write one key take turns, so that they do not undo each other's claims.
@@ -31,9 +28,7 @@ final class NodeTurns {
 
   private static final long MIN_TRIP_NANOS = Duration.ofMillis(5).toNanos();
 
-  private final Supplier<Wallet> self;
-  private final Scheduler scheduler;
-  private final Ticker ticker;
+  private final SyncContext context;
   private final long maxWaitNanos;
 
   // Guarded by the lock of this object.
@@ -53,7 +48,7 @@ final class NodeTurns {
     Wallet claimant;
 
     /** When the latest claim or proposal was seen. */
-    long changedAt = ticker.nanos();
+    long changedAt = context.ticker().nanos();
 
     /** The usual time from a claim to its proposal. */
     long tripNanos = MIN_TRIP_NANOS;
@@ -74,9 +69,7 @@ final class NodeTurns {
    * that.
    */
   NodeTurns(SyncContext context, Duration maxWait) {
-    this.self = context.self();
-    this.scheduler = context.scheduler();
-    this.ticker = context.ticker();
+    this.context = context;
     this.maxWaitNanos = maxWait.toNanos();
   }
 
@@ -101,7 +94,7 @@ final class NodeTurns {
     }
     if (isPromised) {
       queue.claimant = node;
-      queue.changedAt = ticker.nanos();
+      queue.changedAt = context.ticker().nanos();
     }
   }
 
@@ -116,29 +109,32 @@ final class NodeTurns {
    */
   CompletableFuture<Void> turn(RecordKey key) {
     // Only a ledger's turn is awaited outside the time-out of its claim.
-    return turn(key, ticker.nanos() + (key.isLedger() ? maxWait().toNanos() : maxWaitNanos));
+    return turn(
+        key, context.ticker().nanos() + (key.isLedger() ? maxWait().toNanos() : maxWaitNanos));
   }
 
   /** As {@link #turn}, but not before {@code backOff} is over or another turn has ended. */
   CompletableFuture<Void> turnAfter(RecordKey key, Duration backOff) {
-    return endOfTurn(key, backOff.toNanos()).thenComposeAsync(ended -> turn(key), scheduler);
+    return endOfTurn(key, backOff.toNanos())
+        .thenComposeAsync(ended -> turn(key), context.scheduler());
   }
 
   /** Forgets the keys that nobody has used for the longest wait. */
   synchronized void sweep() {
-    long now = ticker.nanos();
+    long now = context.ticker().nanos();
     queues.values().removeIf(queue -> now - queue.changedAt > maxWait().toNanos());
   }
 
   private synchronized CompletableFuture<Void> turn(RecordKey key, long deadline) {
     Queue queue = follow(key);
-    long now = ticker.nanos();
-    long wait = Math.min(queue.dueAt(self.get()) - now, deadline - now);
+    long now = context.ticker().nanos();
+    long wait = Math.min(queue.dueAt(context.self().get()) - now, deadline - now);
     if (wait > 0) {
-      return endOfTurn(key, wait).thenComposeAsync(ended -> turn(key, deadline), scheduler);
+      return endOfTurn(key, wait)
+          .thenComposeAsync(ended -> turn(key, deadline), context.scheduler());
     }
     // The nodes before this one have let their turns pass.
-    queue.nodes.subList(0, queue.place(self.get())).clear();
+    queue.nodes.subList(0, queue.place(context.self().get())).clear();
     return CompletableFuture.completedFuture(null);
   }
 
@@ -154,7 +150,7 @@ final class NodeTurns {
       queue.waiters.removeIf(CompletableFuture::isDone);
       queue.waiters.add(ended);
     }
-    scheduler.after(Duration.ofNanos(maxNanos), () -> ended.complete(null));
+    context.scheduler().after(Duration.ofNanos(maxNanos), () -> ended.complete(null));
     return ended;
   }
 
@@ -164,7 +160,7 @@ final class NodeTurns {
     if (queue == null || !node.equals(queue.claimant)) {
       return List.of();
     }
-    long now = ticker.nanos();
+    long now = context.ticker().nanos();
     long trip = Math.min(now - queue.changedAt, maxWaitNanos / TRIPS_PER_TURN);
     queue.tripNanos = Math.max(MIN_TRIP_NANOS, (queue.tripNanos + trip) / 2);
     queue.claimant = null;

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * One operation on its way to a decision: it asks the members for a promise, has a majority accept
@@ -118,13 +119,6 @@ final class Operation {
       this.ballot = ballot;
       this.proposal = proposal;
       this.ifAccepted = ifAccepted;
-    }
-
-    /** What a member said before still holds where it was asked twice. */
-    private void refused(Wallet member) {
-      if (!done.containsKey(member)) {
-        against.add(member);
-      }
     }
 
     private Set<Wallet> missing() {
@@ -298,59 +292,59 @@ final class Operation {
 
   /** A member answered {@code asked}. */
   void take(Round asked, Wallet member, Reply reply) {
-    Runnable next;
-    synchronized (this) {
-      if (isOver(asked)) {
-        return;
-      }
-      if (reply.verdict() == Verdict.DONE) {
-        asked.done.put(member, reply);
-        asked.against.remove(member);
-      } else {
-        asked.refused(member);
-        asked.isRefused = true;
-        if (reply.verdict() == Verdict.AHEAD) {
-          mostMs = Math.min(mostMs, reply.latestMs());
-        } else {
-          latestMs = Math.max(latestMs, reply.latestMs());
-          asked.isOvertaken = true;
-          wasOvertaken = true;
-        }
-        isFull |= reply.verdict() == Verdict.FULL;
-      }
-      next = next(asked);
+    advance(asked, () -> afterReply(asked, member, reply));
+  }
+
+  private Runnable afterReply(Round asked, Wallet member, Reply reply) {
+    if (reply.verdict() == Verdict.DONE) {
+      asked.done.put(member, reply);
+      asked.against.remove(member);
+      return next(asked);
     }
-    next.run();
+    asked.isRefused = true;
+    if (reply.verdict() == Verdict.AHEAD) {
+      mostMs = Math.min(mostMs, reply.latestMs());
+    } else {
+      latestMs = Math.max(latestMs, reply.latestMs());
+      asked.isOvertaken = true;
+      wasOvertaken = true;
+    }
+    isFull |= reply.verdict() == Verdict.FULL;
+    return afterRefusal(asked, member);
   }
 
   /** A member gave no answer of use to {@code asked}. */
   void failed(Round asked, Wallet member) {
-    Runnable next;
-    synchronized (this) {
-      if (isOver(asked)) {
-        return;
-      }
-      asked.refused(member);
-      next = next(asked);
+    advance(asked, () -> afterRefusal(asked, member));
+  }
+
+  /** What a member said before still holds where it was asked twice. */
+  private Runnable afterRefusal(Round asked, Wallet member) {
+    if (!asked.done.containsKey(member)) {
+      asked.against.add(member);
     }
-    next.run();
+    return next(asked);
   }
 
   /** {@code asked} takes long. */
   void expired(Round asked) {
+    advance(asked, () -> asked.isRefused ? again(asked) : askSilent(asked));
+  }
+
+  private Runnable askSilent(Round asked) {
+    // A message may be lost; or they are slow, and what they answer late counts, too. A member
+    // that is down is no reason to start over: the next round would be just as slow.
+    Set<Wallet> silent = asked.missing();
+    return () -> network.ask(this, asked, silent);
+  }
+
+  /**
+   * Unless {@code asked} is over, calls {@code step} under the lock and runs its result outside.
+   */
+  private void advance(Round asked, Supplier<Runnable> step) {
     Runnable next;
     synchronized (this) {
-      if (isOver(asked)) {
-        return;
-      }
-      if (!asked.isRefused) {
-        // A message may be lost; or they are slow, and what they answer late counts, too. A member
-        // that is down is no reason to start over: the next round would be just as slow.
-        Set<Wallet> silent = asked.missing();
-        next = () -> network.ask(this, asked, silent);
-      } else {
-        next = again(asked);
-      }
+      next = isOver(asked) ? () -> {} : step.get();
     }
     next.run();
   }

@@ -3,6 +3,7 @@ package io.novakms.sync.claim;
 import io.novakms.message.Ballot;
 import io.novakms.message.ProposalData;
 import io.novakms.message.RecentWrites;
+import io.novakms.message.StoredRecord;
 import io.novakms.store.DataRecord;
 import java.util.Optional;
 
@@ -30,6 +31,6 @@ record Proposal(Ballot ballot, Optional<DataRecord> record, RecentWrites past) {
   }
 
   ProposalData toData() {
-    return ProposalData.of(ballot, record, past);
+    return new ProposalData(ballot, record.map(StoredRecord::toJson), past);
   }
 }

@@ -260,7 +260,7 @@ public final class ClaimNode {
 
   ClaimResponse propose(RecordKey key, DataRecord record, RecentWrites past) {
     ProposalData proposal =
-        ProposalData.of(new Ballot(record.updatedAtMs(), 1), Optional.of(record), past);
+        new Proposal(new Ballot(record.updatedAtMs(), 1), Optional.of(record), past).toData();
     return ask(
         new ClaimRequest(PROPOSER, key, Optional.empty(), Optional.of(proposal), WriteName.NONE));
   }
