@@ -129,19 +129,16 @@ final class Ledger {
         .filter(charge -> earlier.excess(charge).compareTo(remaining(charge.budget())) > 0)
         .map(charge -> new Shortage(charge.budget(), fitsAtMs(charge, earlier)))
         .max(Comparator.comparingLong(Shortage::endMs))
-        .ifPresent(
-            shortage -> {
-              now.requireBlockFor(shortage.endMs());
-              throw exceeded(shortage, now);
-            });
+        .ifPresent(shortage -> refuse(shortage, now));
   }
 
-  private BudgetExceededException exceeded(Shortage shortage, LedgerTime now) {
+  private void refuse(Shortage shortage, LedgerTime now) {
+    now.requireBlockFor(shortage.endMs());
     OptionalLong seconds =
         shortage.endMs() == NEVER
             ? OptionalLong.empty()
             : OptionalLong.of((now.msUntil(shortage.endMs()) + 999) / 1000);
-    return new BudgetExceededException(
+    throw new BudgetExceededException(
         shortage.budget().name(), remaining(shortage.budget()), seconds);
   }
 

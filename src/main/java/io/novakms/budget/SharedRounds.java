@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -99,10 +100,7 @@ final class SharedRounds<J, R> {
       List<J> jobs = group.stream().flatMap(caller -> caller.jobs.stream()).toList();
       distribute(group, Attempt.of(() -> round.apply(jobs)));
     } finally {
-      Caller next = handOver(key);
-      if (next != null) {
-        next.woken.complete(true);
-      }
+      handOver(key).ifPresent(next -> next.woken.complete(true));
       group.forEach(caller -> caller.woken.complete(true));
     }
   }
@@ -120,15 +118,15 @@ final class SharedRounds<J, R> {
     }
   }
 
-  /** Returns the caller that runs the next round; null if none waits. */
-  private synchronized Caller handOver(String key) {
+  /** Returns the caller that runs the next round, if any waits. */
+  private synchronized Optional<Caller> handOver(String key) {
     if (queues.get(key).isEmpty()) {
       queues.remove(key);
-      return null;
+      return Optional.empty();
     }
     Caller next = queues.get(key).remove(0);
     next.leads = true;
-    return next;
+    return Optional.of(next);
   }
 
   private synchronized Attempt<List<R>> resultsOf(Caller caller) {

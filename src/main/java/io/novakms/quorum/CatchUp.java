@@ -321,8 +321,9 @@ public final class CatchUp {
 
   private void settle() {
     refresh();
-    if (!trust().mayVouch() && under.isPresent()) {
-      members.map(this::repayment).map(TrustEvent.Merged::new).ifPresent(trust::apply);
+    if (!trust().mayVouch() && under.isPresent() && members.isPresent()) {
+      Set<Wallet> sources = recovery.caughtUpMembers(incarnations.own());
+      trust.apply(new TrustEvent.Merged(repayment(members.get(), sources)));
     }
     if (!trust().mayVouch()) {
       return;
@@ -373,10 +374,6 @@ public final class CatchUp {
   /** Returns whether the data of {@code sources}, which have caught up, would end a debt. */
   public synchronized boolean wouldRepay(Set<Wallet> sources) {
     return members.filter(known -> repayment(known, sources).awaited().isEmpty()).isPresent();
-  }
-
-  private Coverage repayment(Members known) {
-    return repayment(known, recovery.caughtUpMembers(incarnations.own()));
   }
 
   /** A debtor may have acknowledged writes in any membership that is still in force. */

@@ -5,7 +5,6 @@ import io.novakms.model.Wallet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -42,21 +41,14 @@ public final class CrashConsistentQuorum {
    * confirm it. What a member that can't be asked holds may have been merged here instead: it
    * counts as one that has caught up, and a majority of all members is needed, too.
    *
-   * @param self this node, where it has caught up
-   * @param answers of other members that have caught up and have no value
+   * @param answers of the members that have caught up and have no value, this node included
    * @param askable how many members can be asked, this node included
    * @param merged how many members that can't be asked hold nothing that is not merged here
    * @param all how many members there are, this node included
    */
   public static boolean isAbsent(
-      Optional<IncarnationView> self,
-      Collection<IncarnationView> answers,
-      Majority askable,
-      int merged,
-      Majority all) {
-    List<IncarnationView> view = new ArrayList<>(answers);
-    self.ifPresent(view::add);
-    int catchUp = members(view).size();
+      Collection<IncarnationView> answers, Majority askable, int merged, Majority all) {
+    int catchUp = members(answers).size();
     return catchUp >= askable.size() && catchUp + merged >= all.size();
   }
 

@@ -112,7 +112,10 @@ public final class KnownIncarnations implements IncarnationKeeper {
    * included. It has no incarnation before that is decided.
    */
   public IncarnationView own() {
-    return statement(current());
+    IncarnationState now = current();
+    Wallet wallet = self.get();
+    long incarnation = now.isDecided() ? now.incarnation() : 0;
+    return new IncarnationView(wallet, incarnation, now.others().with(wallet, incarnation));
   }
 
   /** As {@link #own}, to be sent to other members; empty before the incarnation is decided. */
@@ -310,12 +313,6 @@ public final class KnownIncarnations implements IncarnationKeeper {
     }
     boolean isWhole = former.isComplete() || former.basis().isWhole();
     return now.decided(Optional.of(former)).relyingOn(isWhole ? Basis.WHOLE_JOURNAL : Basis.NONE);
-  }
-
-  private IncarnationView statement(IncarnationState now) {
-    Wallet wallet = self.get();
-    long incarnation = now.isDecided() ? now.incarnation() : 0;
-    return new IncarnationView(wallet, incarnation, now.others().with(wallet, incarnation));
   }
 
   private IncarnationState current() {

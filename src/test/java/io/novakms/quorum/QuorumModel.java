@@ -303,10 +303,12 @@ final class QuorumModel {
     }
     hear(miss.at, view);
     miss.answers.put(view.member(), view);
-    Optional<IncarnationView> self =
-        node.isCaughtUp ? Optional.of(node.view(miss.at)) : Optional.empty();
+    List<IncarnationView> views = new ArrayList<>(miss.answers.values());
+    if (node.isCaughtUp) {
+      views.add(node.view(miss.at));
+    }
     Majority all = new Majority(size);
-    if (CrashConsistentQuorum.isAbsent(self, miss.answers.values(), all, 0, all)) {
+    if (CrashConsistentQuorum.isAbsent(views, all, 0, all)) {
       misses.remove(number);
       if (miss.afterAck && !holders.isEmpty()) {
         violation = trace + ", 404@" + miss.at + " by " + names(miss.answers.keySet());

@@ -7,7 +7,6 @@ import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
-import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
@@ -27,7 +26,6 @@ import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.legacy.LegacyHoldings;
 import io.novakms.sync.legacy.LegacyMembers;
-import io.novakms.sync.lookup.KeyLookup.Answer;
 import io.novakms.sync.lookup.LookupListener.Result;
 import io.novakms.sync.lookup.PeerLookups.Batch;
 import java.lang.System.Logger.Level;
@@ -62,7 +60,6 @@ public final class AbsentReads {
 
   private final SyncContext context;
   private final CatchUp catchUp;
-  private final Ticker ticker;
   private final DataStore store;
   private final Supplier<PeerSet> peers;
   private final LegacyMembers legacy;
@@ -98,7 +95,6 @@ public final class AbsentReads {
       LookupListener listener) {
     this.context = context;
     this.catchUp = context.catchUp();
-    this.ticker = context.ticker();
     this.store = store;
     this.peers = peers;
     this.legacy = legacy;
@@ -106,7 +102,7 @@ public final class AbsentReads {
     this.claimed = claimed;
     this.timeout = timeout;
     this.listener = listener;
-    this.waiting = new WaitingRequests(context.scheduler(), ticker);
+    this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
   }
 
   /**
@@ -119,7 +115,7 @@ public final class AbsentReads {
    */
   public List<Attempt<Optional<DataRecord>>> findAll(
       VerifiedSecret secret, AppId app, List<String> keys) {
-    long begun = ticker.nanos();
+    long begun = context.ticker().nanos();
     Set<RecordKey> asked = new HashSet<>();
     keys.forEach(key -> asked.add(new RecordKey(app, key)));
     MemberWait wait = new MemberWait(context, asked, () -> 0);
@@ -157,26 +153,26 @@ public final class AbsentReads {
   }
 
   private Optional<DataRecord> await(KeyLookup question, long begun, MemberWait wait) {
-    Answer answer =
-        waiting.await(question.result(), () -> wait.left(timeout)).orElse(Answer.UNDECIDED);
-    Duration waited = ticker.since(begun);
-    if (!answer.isKnown() && question.isClaimed()) {
+    Optional<Optional<DataRecord>> known =
+        waiting.await(question.result(), () -> wait.left(timeout));
+    Duration waited = context.ticker().since(begun);
+    if (known.isEmpty() && question.isClaimed()) {
       RecordKey asked = question.recordKey();
       return readClaimed(question.secret(), asked.app(), asked.key(), begun, wait);
     }
-    if (!answer.isKnown()) {
+    if (known.isEmpty()) {
       count(waited);
       throw undecided(question);
     }
-    listener.ended(answer.record().isPresent() ? Result.FOUND : Result.ABSENT, waited);
-    return answer.record();
+    listener.ended(known.get().isPresent() ? Result.FOUND : Result.ABSENT, waited);
+    return known.get();
   }
 
   /** Each claimed key needs quorum rounds of its own, so their total time needs a bound. */
   private Optional<DataRecord> readClaimed(
       VerifiedSecret secret, AppId app, String key, long begun, MemberWait wait) {
     if (wait.left(timeout.multipliedBy(2)).isNegative()) {
-      count(ticker.since(begun));
+      count(context.ticker().since(begun));
       throw new UndecidedException("the other members did not answer in time: read the key again");
     }
     return claimed.read(secret, app, key);
@@ -211,7 +207,8 @@ public final class AbsentReads {
       lanes.keySet().retainAll(askable);
       for (Peer peer : all.peers()) {
         if (askable.contains(peer.wallet())) {
-          PeerLookups lane = lanes.computeIfAbsent(peer.wallet(), none -> new PeerLookups(ticker));
+          PeerLookups lane =
+              lanes.computeIfAbsent(peer.wallet(), none -> new PeerLookups(context.ticker()));
           for (KeyLookup question : questions) {
             if (lane.add(question)) {
               question.await(peer.wallet());

@@ -32,18 +32,8 @@ final class KeyLookup {
   private final Quorum quorum;
   private final Map<Wallet, IncarnationView> caughtUp = new HashMap<>();
   private final Set<Wallet> awaited = new HashSet<>();
-  private final CompletableFuture<Answer> result = new CompletableFuture<>();
+  private final CompletableFuture<Optional<DataRecord>> result = new CompletableFuture<>();
   private volatile boolean isClaimed;
-
-  /**
-   * The end of it.
-   *
-   * @param isKnown whether it is known what there is
-   * @param record the value, where there is one
-   */
-  record Answer(boolean isKnown, Optional<DataRecord> record) {
-    static final Answer UNDECIDED = new Answer(false, Optional.empty());
-  }
 
   KeyLookup(VerifiedSecret secret, RecordKey recordKey, LegacyHoldings legacy, Quorum quorum) {
     this.quorum = quorum;
@@ -101,14 +91,14 @@ final class KeyLookup {
       Predicate<Wallet> isLost) {
     caughtUp.keySet().retainAll(members.map(Members::askable).orElse(Set.of()));
     if (held.isPresent()) {
-      result.complete(new Answer(true, held));
+      result.complete(held);
     } else if (legacy.isProbing()) {
       // A legacy member may hold it, and say so nowhere else.
       return;
     } else if (members.filter(known -> isAbsent(self, known, isLost)).isPresent()) {
-      result.complete(new Answer(true, Optional.empty()));
+      result.complete(Optional.empty());
     } else if (awaited.isEmpty() && !legacy.isPulling()) {
-      result.complete(Answer.UNDECIDED);
+      result.cancel(false);
     }
   }
 
@@ -117,18 +107,17 @@ final class KeyLookup {
     OptionalInt confirming = legacy.confirming(members, isLost);
     List<IncarnationView> views = new ArrayList<>(caughtUp.values());
     self.ifPresent(views::add);
+    Majority all = new Majority(members.all().size() + 1);
     return confirming.isPresent()
         && quorum.isReached(CrashConsistentQuorum.members(views))
-        && CrashConsistentQuorum.isAbsent(
-            self,
-            caughtUp.values(),
-            members.majority(),
-            confirming.getAsInt(),
-            new Majority(members.all().size() + 1));
+        && CrashConsistentQuorum.isAbsent(views, members.majority(), confirming.getAsInt(), all);
   }
 
-  /** How it ends; fails where the cluster has another secret by now. */
-  CompletableFuture<Answer> result() {
+  /**
+   * Returns the value, which is empty if there is none. The future is cancelled if that can't be
+   * known, and fails if the cluster has another secret by now.
+   */
+  CompletableFuture<Optional<DataRecord>> result() {
     return result;
   }
 

@@ -117,7 +117,7 @@ public final class FreshReads {
   }
 
   private Map<String, Attempt<Found>> read(Reader reader, List<String> keys) {
-    return new KeyReads(node, claims, reader, this::undecided).run(links, keys);
+    return new KeyReads(node, claims, reader).run(links, keys);
   }
 
   /**
@@ -153,7 +153,7 @@ public final class FreshReads {
           && poll.await(Long.MAX_VALUE, page.movesKeys() ? left : node.timeout())) {
         result = page.advance();
       }
-      return result.orElseThrow(() -> undecided(poll.whyUndecided()));
+      return result.orElseThrow(() -> KeyReads.undecided(claims, poll.whyUndecided()));
     }
   }
 
@@ -180,15 +180,8 @@ public final class FreshReads {
 
   private void requireTime(long begun) {
     if (!timeLeft(begun).isPositive()) {
-      throw undecided("the members' lists differ too much to compare them in time");
+      throw KeyReads.undecided(
+          claims, "the members' lists differ too much to compare them in time");
     }
-  }
-
-  private UndecidedException undecided(String why) {
-    return new UndecidedException(
-        "this node can't confirm that its copy is the latest: "
-            + why
-            + ". Try again, or ask for the node's own copy with consistent=false"
-            + claims.awaitedConsent());
   }
 }

@@ -181,8 +181,8 @@ final class KeyRead {
       return patienceNanos();
     }
     // This node's own write or a push may end the read, and neither wakes it.
-    return Math.max(
-        PAUSE.first().toNanos(), Math.min(PAUSE.max().toNanos(), (node.nanos() - changedAt) / 4));
+    return Math.clamp(
+        (node.nanos() - changedAt) / 4, PAUSE.first().toNanos(), PAUSE.max().toNanos());
   }
 
   /** Returns whether a write or a transfer of the key is known to be under way. */

@@ -7,6 +7,7 @@ import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.MemberWait;
+import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.read.FreshReads.Found;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,29 +18,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Reads the keys of one request. They share their messages and their time. Not thread-safe. */
 final class KeyReads {
   private final ReadParts node;
   private final ClaimedKeys claims;
   private final Reader reader;
-  private final Function<String, RuntimeException> undecided;
   private final long begun;
   private final long begunMs;
   private final Map<String, Attempt<Found>> results = new HashMap<>();
   private final List<String> toClaim = new ArrayList<>();
 
-  /** Begins the reads. {@code undecided} makes the exception for a given cause. */
-  KeyReads(
-      ReadParts node,
-      ClaimedKeys claims,
-      Reader reader,
-      Function<String, RuntimeException> undecided) {
+  KeyReads(ReadParts node, ClaimedKeys claims, Reader reader) {
     this.node = node;
     this.claims = claims;
     this.reader = reader;
-    this.undecided = undecided;
     this.begun = node.nanos();
     this.begunMs = node.store().clock().millis();
   }
@@ -56,7 +49,7 @@ final class KeyReads {
         // Each pass takes the answers that have arrived, and asks what follows from them.
       }
       if (!open.isEmpty()) {
-        Attempt<Found> failure = Attempt.failed(undecided.apply(poll.whyUndecided()));
+        Attempt<Found> failure = Attempt.failed(undecided(claims, poll.whyUndecided()));
         open.forEach(read -> results.put(read.key.key(), failure));
       }
     }
@@ -137,7 +130,16 @@ final class KeyReads {
   }
 
   private void fail(String key, String why) {
-    results.put(key, Attempt.failed(undecided.apply(why)));
+    results.put(key, Attempt.failed(undecided(claims, why)));
+  }
+
+  /** Returns the failure of a read or a list, with the cause {@code why}. */
+  static UndecidedException undecided(ClaimedKeys claims, String why) {
+    return new UndecidedException(
+        "this node can't confirm that its copy is the latest: "
+            + why
+            + ". Try again, or ask for the node's own copy with consistent=false"
+            + claims.awaitedConsent());
   }
 
   private Duration maxTime() {

@@ -37,9 +37,8 @@ final class OwnPages {
 
   ReadResponse.Answer answer(OfList question) {
     int maxChars = question.digest().isEmpty() ? MAX_SENT_CHARS : MAX_COMPARED_CHARS;
-    Page own =
-        first(
-            list(question.app(), question.prefix(), question.after(), question.limit()), maxChars);
+    Page all = list(question.app(), question.prefix(), question.after(), question.limit());
+    Page own = part(all, 0, end(all, 0, maxChars));
     return question.digest().isEmpty()
         ? own
         : new ReadResponse.Comparison(digest(own).equals(question.digest().get()));
@@ -62,10 +61,6 @@ final class OwnPages {
       keys = Stream.concat(keys.stream(), open.stream()).distinct().sorted(KeyText.ORDER).toList();
     }
     return part(new Page(keys, open, false), 0, Math.min(limit, keys.size()));
-  }
-
-  private static Page first(Page page, int maxChars) {
-    return part(page, 0, end(page, 0, maxChars));
   }
 
   /** Returns the end of the longest part from {@code start} that one question can ask for. */

@@ -53,7 +53,8 @@ final class RangePoll {
     this.question = question;
     this.own = own;
     // Lists cost a member more than keys do, so few of them share a message.
-    int bytes = Ask.MAX_SMALL_BYTES / siblings + (siblings > 1 ? start().length() : 0);
+    int startBytes = siblings > 1 ? question.after().orElse("").length() : 0;
+    int bytes = Ask.MAX_SMALL_BYTES / siblings + startBytes;
     this.comparison = ask(Math.max(1, own.keys().size()), Optional.of(OwnPages.digest(own)), bytes);
     pages.put(poll.self(), own);
   }
@@ -180,10 +181,6 @@ final class RangePoll {
         .orElse(listed)
         .forEach((key, count) -> keys.put(key, count == distinct.size()));
     return last;
-  }
-
-  private String start() {
-    return question.after().orElse("");
   }
 
   private static Optional<String> last(Page page) {

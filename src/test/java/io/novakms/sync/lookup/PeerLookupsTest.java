@@ -9,7 +9,6 @@ import io.novakms.quorum.Memberships;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.legacy.LegacyHoldings;
-import io.novakms.sync.lookup.KeyLookup.Answer;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
@@ -112,7 +111,7 @@ class PeerLookupsTest {
 
   @Test
   void aQuestionThatIsDecidedIsNotAsked() {
-    added("a").result().complete(Answer.UNDECIDED);
+    added("a").result().cancel(false);
 
     assertThat(lookups.next().all()).isEmpty();
   }
@@ -131,7 +130,7 @@ class PeerLookupsTest {
     time.advance(Duration.ofNanos(1));
     KeyLookup probe = question("probe");
     assertThat(lookups.add(probe)).isFalse();
-    probe.result().complete(Answer.UNDECIDED);
+    probe.result().cancel(false);
     assertThat(lookups.next().all()).containsExactly(probe);
     assertThat(lookups.add(question("meanwhile"))).isFalse();
 
