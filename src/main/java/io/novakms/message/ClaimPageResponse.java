@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.crypto.LenientJson;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import java.util.List;
@@ -53,15 +52,14 @@ public record ClaimPageResponse(
    */
   public static ClaimPageResponse of(JsonNode answer, Wallet peer) {
     SyncJson.requireOk(answer, "its response does not list its promises");
-    try {
-      return new ClaimPageResponse(
-          IncarnationViewJson.memory(answer, peer),
-          answer.path(CLAIMS).valueStream().map(ClaimPageResponse::claim).toList(),
-          answer.path(MORE).asBoolean(false),
-          LenientJson.coerced(answer.path(SINCE)));
-    } catch (IllegalArgumentException | KmsException e) {
-      throw new NotAcknowledgedException("its claims are malformed");
-    }
+    return SyncJson.read(
+        () ->
+            new ClaimPageResponse(
+                IncarnationViewJson.memory(answer, peer),
+                answer.path(CLAIMS).valueStream().map(ClaimPageResponse::claim).toList(),
+                answer.path(MORE).asBoolean(false),
+                LenientJson.coerced(answer.path(SINCE))),
+        "its claims are malformed");
   }
 
   private static KeyClaim claim(JsonNode json) {

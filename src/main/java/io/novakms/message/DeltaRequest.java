@@ -42,10 +42,8 @@ public record DeltaRequest(
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(TYPE, senderWallet);
-    if (tellEpoch) {
-      body.put(TELL_EPOCH, true);
-    }
+    ObjectNode body =
+        SyncJson.putIfSet(SyncJson.request(TYPE, senderWallet), TELL_EPOCH, tellEpoch);
     view.ifPresent(statement -> IncarnationViewJson.write(body, statement));
     return body.set(SyncJson.DATA, data.json());
   }

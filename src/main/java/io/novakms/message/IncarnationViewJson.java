@@ -49,7 +49,7 @@ final class IncarnationViewJson {
   /** Adds the fields of a whole memory to {@code body}, and returns it. */
   static ObjectNode write(ObjectNode body, MemoryState memory) {
     write(body, memory.view()).put(CAUGHT_UP, memory.isCaughtUp());
-    return memory.isInDebt() ? body.put(IN_DEBT, true) : body;
+    return SyncJson.putIfSet(body, IN_DEBT, memory.isInDebt());
   }
 
   /**

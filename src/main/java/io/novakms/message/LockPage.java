@@ -64,8 +64,7 @@ public record LockPage(Copy copy, RecordData data, Optional<String> next) {
 
   /** Returns the response as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok().put(COPY, copy.word());
-    json.set(SyncJson.DATA, data.json());
+    ObjectNode json = SyncJson.ok().put(COPY, copy.word()).set(SyncJson.DATA, data.json());
     next.ifPresent(key -> json.put(AFTER, key));
     return json;
   }

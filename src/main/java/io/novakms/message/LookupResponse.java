@@ -1,6 +1,5 @@
 package io.novakms.message;
 
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import tools.jackson.databind.JsonNode;
@@ -38,14 +37,13 @@ public record LookupResponse(MemoryState memory, int whole, RecordData data) {
    */
   public static LookupResponse of(JsonNode answer, LookupRequest request, Wallet peer) {
     SyncJson.requireOk(answer, "its response is not the result of a lookup");
-    try {
-      return new LookupResponse(
-          IncarnationViewJson.memory(answer, peer),
-          RepairRequest.number(answer.path(WHOLE), request.keys().size() + 1),
-          new RecordData(answer.path(SyncJson.DATA)));
-    } catch (IllegalArgumentException | KmsException e) {
-      throw new NotAcknowledgedException("its answer to a lookup is malformed");
-    }
+    return SyncJson.read(
+        () ->
+            new LookupResponse(
+                IncarnationViewJson.memory(answer, peer),
+                RepairRequest.number(answer.path(WHOLE), request.keys().size() + 1),
+                new RecordData(answer.path(SyncJson.DATA))),
+        "its answer to a lookup is malformed");
   }
 
   /** The answer as it goes into the envelope. */

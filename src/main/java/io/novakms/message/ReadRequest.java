@@ -123,12 +123,8 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
 
   private static void write(OfKey asked, ObjectNode json) {
     asked.key().writeTo(json);
-    if (asked.named().exists()) {
-      json.set(STAMP, asked.named().toJson());
-    }
-    if (asked.fetches()) {
-      json.put(FETCH, true);
-    }
+    asked.named().writeTo(json, STAMP);
+    SyncJson.putIfSet(json, FETCH, asked.fetches());
   }
 
   private static void write(OfList asked, ObjectNode json) {

@@ -166,27 +166,15 @@ public record ReadResponse(
     json.put(CONFIRMS, copy.confirmed().isPresent());
     copy.confirmed()
         .filter(stamp -> !stamp.equals(copy.stored()))
-        .ifPresent(stamp -> write(json, FORGOTTEN, stamp));
-    write(json, STORED, copy.stored());
-    write(json, ACCEPTED, copy.accepted());
-    if (copy.isCopied()) {
-      json.put(COPIED, true);
-    }
-    write(json, SETTLED, copy.settled());
+        .ifPresent(stamp -> stamp.writeTo(json, FORGOTTEN));
+    copy.stored().writeTo(json, STORED);
+    copy.accepted().writeTo(json, ACCEPTED);
+    SyncJson.putIfSet(json, COPIED, copy.isCopied());
+    copy.settled().writeTo(json, SETTLED);
     if (copy.bytes() > 0) {
       json.put(BYTES, copy.bytes());
     }
-    if (copy.isPromised()) {
-      json.put(PROMISED, true);
-    }
-    if (copy.isBusy()) {
-      json.put(BUSY, true);
-    }
-  }
-
-  private static void write(ObjectNode json, String name, RecordStamp stamp) {
-    if (stamp.exists()) {
-      json.set(name, stamp.toJson());
-    }
+    SyncJson.putIfSet(json, PROMISED, copy.isPromised());
+    SyncJson.putIfSet(json, BUSY, copy.isBusy());
   }
 }

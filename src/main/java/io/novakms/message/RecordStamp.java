@@ -6,6 +6,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Identifies one record of a key without its value. In JSON it is an array of the two numbers.
@@ -63,6 +64,13 @@ public record RecordStamp(long atMs, long mark) implements Comparable<RecordStam
   @Override
   public int compareTo(RecordStamp other) {
     return atMs == other.atMs ? Long.compare(mark, other.mark) : Long.compare(atMs, other.atMs);
+  }
+
+  /** Adds this as the field {@code name}, unless it names no record. */
+  void writeTo(ObjectNode json, String name) {
+    if (exists()) {
+      json.set(name, toJson());
+    }
   }
 
   ArrayNode toJson() {

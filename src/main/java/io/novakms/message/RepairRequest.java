@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.store.StoreDigest;
@@ -99,17 +98,16 @@ public record RepairRequest(
    * @throws KmsException BAD_REQUEST where it is malformed
    */
   public static RepairRequest of(JsonNode body, Wallet caller) {
-    try {
-      return new RepairRequest(
-          body.has(DIGEST) ? Optional.of(digest(body, caller)) : Optional.empty(),
-          numbers(body.path(RANGES_FIELD), RANGES, MOST_RANGES),
-          numbers(body.path(BUCKETS), StoreDigest.BUCKETS, MOST_BUCKETS),
-          body.path(HELD).valueStream().map(Hashes::read).toList(),
-          body.optional(SyncJson.DATA).map(RecordData::new),
-          OfferedRecord.read(body.path(OfferedRecord.OFFERED)));
-    } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "a request for repair is malformed", e);
-    }
+    return KmsException.parse(
+        () ->
+            new RepairRequest(
+                body.has(DIGEST) ? Optional.of(digest(body, caller)) : Optional.empty(),
+                numbers(body.path(RANGES_FIELD), RANGES, MOST_RANGES),
+                numbers(body.path(BUCKETS), StoreDigest.BUCKETS, MOST_BUCKETS),
+                body.path(HELD).valueStream().map(Hashes::read).toList(),
+                body.optional(SyncJson.DATA).map(RecordData::new),
+                OfferedRecord.read(body.path(OfferedRecord.OFFERED))),
+        "a request for repair is malformed");
   }
 
   private static Digest digest(JsonNode body, Wallet caller) {

@@ -1,7 +1,6 @@
 package io.novakms.message;
 
 import io.novakms.crypto.LenientJson;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import io.novakms.store.StoreDigest;
@@ -85,17 +84,18 @@ public record RepairResponse(
    */
   public static RepairResponse of(JsonNode answer, RepairRequest request, Wallet peer) {
     SyncJson.requireOk(answer, "its response is not the result of a comparison");
-    try {
-      return new RepairResponse(
-          request.digest().map(asked -> comparison(answer, peer)),
-          buckets(answer, request),
-          request.buckets().isEmpty() ? Optional.empty() : Optional.of(exchange(answer, request)),
-          request.data().isPresent()
-              ? OptionalLong.of(LenientJson.coerced(required(answer, REJECTED)))
-              : OptionalLong.empty());
-    } catch (IllegalArgumentException | KmsException e) {
-      throw new NotAcknowledgedException("its answer to a comparison is malformed");
-    }
+    return SyncJson.read(
+        () ->
+            new RepairResponse(
+                request.digest().map(asked -> comparison(answer, peer)),
+                buckets(answer, request),
+                request.buckets().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(exchange(answer, request)),
+                request.data().isPresent()
+                    ? OptionalLong.of(LenientJson.coerced(required(answer, REJECTED)))
+                    : OptionalLong.empty()),
+        "its answer to a comparison is malformed");
   }
 
   private static Comparison comparison(JsonNode answer, Wallet peer) {

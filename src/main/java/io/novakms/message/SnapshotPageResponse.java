@@ -40,8 +40,7 @@ public record SnapshotPageResponse(
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode json = SyncJson.ok();
-    json.set(SyncJson.DATA, data.json());
+    ObjectNode json = SyncJson.ok().set(SyncJson.DATA, data.json());
     json.put(NEXT_CURSOR, nextCursor.orElse(null));
     epoch.ifPresent(text -> json.put(SyncJson.EPOCH, text));
     memory.ifPresent(state -> IncarnationViewJson.write(json, state));

@@ -79,6 +79,11 @@ public final class SyncJson {
     return JsonNodeFactory.instance.objectNode().put(STATUS, SyncJson.OK);
   }
 
+  /** Adds a flag that is omitted when it is false, and returns {@code json}. */
+  static ObjectNode putIfSet(ObjectNode json, String name, boolean isSet) {
+    return isSet ? json.put(name, true) : json;
+  }
+
   /**
    * Checks that a request was granted.
    *
