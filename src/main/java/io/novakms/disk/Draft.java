@@ -1,5 +1,6 @@
 package io.novakms.disk;
 
+import io.novakms.disk.DiskWork.Action;
 import java.io.Closeable;
 import java.io.IOException;
 
@@ -18,13 +19,7 @@ public final class Draft implements Closeable {
   private boolean staysOpen;
 
   /** The operations on the directory of one draft. */
-  interface Place {
-    void rename() throws IOException;
-
-    void syncNames() throws IOException;
-
-    void delete() throws IOException;
-  }
+  record Place(Action rename, Action syncNames, Action delete) {}
 
   Draft(DiskFile file, Place place) {
     this.content = new Content(file);
@@ -37,7 +32,9 @@ public final class Draft implements Closeable {
    * @throws IOException as {@link Disk#create}
    */
   public static Draft of(Disk disk, String name, long bytes) throws IOException {
-    return new Draft(disk.create(name + SUFFIX, bytes), new OnDisk(disk, name));
+    String draft = name + SUFFIX;
+    Place place = new Place(() -> disk.rename(draft, name), disk::sync, () -> disk.delete(draft));
+    return new Draft(disk.create(draft, bytes), place);
   }
 
   /** Returns the file to write to. It may be closed once it is synced. */
@@ -61,9 +58,9 @@ public final class Draft implements Closeable {
   }
 
   private void publish() throws IOException {
-    place.rename();
+    place.rename().run();
     isRenamed = true;
-    place.syncNames();
+    place.syncNames().run();
   }
 
   @Override
@@ -75,25 +72,8 @@ public final class Draft implements Closeable {
       }
     } finally {
       if (!isRenamed) {
-        place.delete();
+        place.delete().run();
       }
-    }
-  }
-
-  private record OnDisk(Disk disk, String name) implements Place {
-    @Override
-    public void rename() throws IOException {
-      disk.rename(name + SUFFIX, name);
-    }
-
-    @Override
-    public void syncNames() throws IOException {
-      disk.sync();
-    }
-
-    @Override
-    public void delete() throws IOException {
-      disk.delete(name + SUFFIX);
     }
   }
 

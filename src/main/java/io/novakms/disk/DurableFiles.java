@@ -130,7 +130,11 @@ public final class DurableFiles {
     }
     Path path = draftBeside(target);
     FileChannel channel = openLocked(path);
-    Beside place = new Beside(target, path, channel, naming, volume);
+    Draft.Place place =
+        new Draft.Place(
+            () -> rename(path, channel, target, naming),
+            () -> syncName(target, volume),
+            () -> Files.deleteIfExists(path));
     try (Draft draft = new Draft(ChannelFile.ofNew(channel, directoryOf(target)), place)) {
       if (naming == Naming.CREATE) {
         // The user may interrupt a long download.
@@ -292,32 +296,23 @@ public final class DurableFiles {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
-  /** A draft with a unique name. Its {@code channel} holds a lock until the file has its name. */
-  private record Beside(Path target, Path draft, FileChannel channel, Naming naming, Volume volume)
-      implements Draft.Place {
-    @Override
-    public void rename() throws IOException {
-      if (naming == Naming.REPLACE) {
-        Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-      } else {
-        link(draft, target);
-      }
-      channel.close();
-      delete();
+  /** The draft's {@code channel} holds a lock until the file has its name. */
+  private static void rename(Path draft, FileChannel channel, Path target, Naming naming)
+      throws IOException {
+    if (naming == Naming.REPLACE) {
+      Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+    } else {
+      link(draft, target);
     }
+    channel.close();
+    Files.deleteIfExists(draft);
+  }
 
-    @Override
-    public void syncNames() throws IOException {
-      if (volume == Volume.ANY) {
-        syncNameIfPossible(target);
-      } else {
-        syncDirectory(directoryOf(target));
-      }
-    }
-
-    @Override
-    public void delete() throws IOException {
-      Files.deleteIfExists(draft);
+  private static void syncName(Path target, Volume volume) throws IOException {
+    if (volume == Volume.ANY) {
+      syncNameIfPossible(target);
+    } else {
+      syncDirectory(directoryOf(target));
     }
   }
 }

@@ -41,10 +41,9 @@ final class MeasuredDisk implements Disk {
   @Override
   public DiskFile create(String name, long bytes) throws IOException {
     beforeChange.run();
-    MeasuredFile file =
-        new MeasuredFile(
-            name,
-            monitor.measure(DiskOperation.WRITE, name, bytes, () -> disk.create(name, bytes)));
+    DiskFile made =
+        monitor.measure(DiskOperation.WRITE, name, bytes, () -> disk.create(name, bytes));
+    MeasuredFile file = new MeasuredFile(name, made);
     file.unsyncedBytes.set(bytes);
     created.put(name, file);
     return file;

@@ -19,7 +19,7 @@ class FileReplacementTest {
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> access.getTarget().getFullName().matches(RENAME))
                 .map(access -> access.getOriginOwner().getSimpleName()))
-        .containsOnly("DurableFiles", "Beside", "FileDisk", "AuditFileWriter");
+        .containsOnly("DurableFiles", "FileDisk", "AuditFileWriter");
   }
 
   @Test
