@@ -20,19 +20,16 @@ import java.util.function.Consumer;
 final class BackupFile implements Closeable {
   private static final int BUFFER_BYTES = 1 << 20;
 
-  private final String name;
   private final DiskFile file;
   private final FrameCodec codec;
   private final Optional<BackupLabel> label;
   private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-  private long written;
+  private long written = SegmentHeader.BYTES;
 
   private BackupFile(String name, DiskFile file, SegmentHeader header, JournalKey key) {
-    this.name = name;
     this.file = file;
     this.codec = new FrameCodec(name, header.number(), key.cipher(header.encoded()));
     this.label = BackupLabel.of(header);
-    this.written = SegmentHeader.BYTES;
   }
 
   /** A new backup in an empty file. */
@@ -125,11 +122,12 @@ final class BackupFile implements Closeable {
   void requireEndAt(long offset) throws IOException {
     Frame frame = new FrameReader(file, codec, file.size()).at(offset);
     if (frame == null || frame.kind() != FrameKind.CLOSED) {
-      throw new DamagedException(name, offset, "a record is damaged, or the end is missing");
+      throw new DamagedException(
+          codec.file(), offset, "a record is damaged, or the end is missing");
     }
     codec.open(frame);
     if (frame.end() != file.size()) {
-      throw new DamagedException(name, frame.end(), "there is data after its end");
+      throw new DamagedException(codec.file(), frame.end(), "there is data after its end");
     }
   }
 

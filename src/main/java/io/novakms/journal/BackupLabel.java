@@ -24,12 +24,9 @@ public record BackupLabel(Instant begunAt, boolean isComplete) {
 
   /** Returns the header of a backup with this label. */
   SegmentHeader header(JournalIdentity identity, byte[] salt) {
+    long number = isComplete ? COMPLETE : INCOMPLETE;
+    long millis = Math.max(0, begunAt.toEpochMilli());
     return new SegmentHeader(
-        SegmentHeader.Purpose.BACKUP,
-        isComplete ? COMPLETE : INCOMPLETE,
-        Math.max(0, begunAt.toEpochMilli()),
-        identity,
-        salt,
-        SegmentHeader.FIRST_FORMAT);
+        SegmentHeader.Purpose.BACKUP, number, millis, identity, salt, SegmentHeader.FIRST_FORMAT);
   }
 }

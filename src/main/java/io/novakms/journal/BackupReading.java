@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.disk.DiskFile;
+import io.novakms.journal.BackupReport.AppTotals;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
@@ -29,8 +30,7 @@ final class BackupReading {
   private final SecretHash secret;
   private final Wallet self;
   private final BackupUse use;
-  private final Map<AppId, BackupReport.AppTotals> apps =
-      new TreeMap<>(Comparator.comparing(AppId::value));
+  private final Map<AppId, AppTotals> apps = new TreeMap<>(Comparator.comparing(AppId::value));
   private final Map<String, DataRecord> selected = new TreeMap<>();
   private Optional<BackupLabel> label = Optional.empty();
   private long selectedBytes;
@@ -75,10 +75,8 @@ final class BackupReading {
             && present
                 .filter(newer -> !newer.valueVersion().equals(record.valueVersion()))
                 .isPresent();
-    apps.merge(
-        app,
-        new BackupReport.AppTotals(app, 1, outcome.isMerged() ? 1 : 0, isSuperseded ? 1 : 0),
-        BackupReport.AppTotals::plus);
+    AppTotals counted = new AppTotals(app, 1, outcome.isMerged() ? 1 : 0, isSuperseded ? 1 : 0);
+    apps.merge(app, counted, AppTotals::plus);
     newestMs = Math.max(newestMs, record.updatedAtMs());
     if (use.selection().filter(wanted -> wanted.includes(change)).isPresent()) {
       select(app, record);

@@ -101,13 +101,8 @@ public final class BackupTransfers {
           // A record that is written after a rotation must not leave under the older key.
           store.under(secret.hash());
           boolean isLast = download.endsAt(offset + bytes.length);
-          return new Chunk(
-              transfer,
-              found.file(),
-              bytes,
-              download.records(),
-              isLast,
-              download.source().missing());
+          Optional<String> missing = download.source().missing();
+          return new Chunk(transfer, found.file(), bytes, download.records(), isLast, missing);
         });
   }
 

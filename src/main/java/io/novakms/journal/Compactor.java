@@ -127,25 +127,23 @@ final class Compactor {
 
   private void keepIfCurrent(Frame frame, byte[] plaintext, CurrentRecords current)
       throws IOException {
+    EntryCodec.Content content = segment.codec().decode(frame, plaintext, EntryCodec::decodeAny);
     Runnable copy = () -> writer.append(FrameKind.ENTRY, plaintext, true);
     // An entry that forgets a record is not copied: that record is in this segment, or gone.
-    segment
-        .codec()
-        .decode(frame, plaintext, EntryCodec::decodeAny)
-        .deliverTo(
-            new JournalReader() {
-              @Override
-              public void stored(Change change) {
-                current.ifCurrent(change.app(), change.record(), copy);
-              }
+    content.deliverTo(
+        new JournalReader() {
+          @Override
+          public void stored(Change change) {
+            current.ifCurrent(change.app(), change.record(), copy);
+          }
 
-              @Override
-              public void claimed(ClaimEntry entry) {
-                if (!carried.contains(entry.name()) && claims.carry(entry)) {
-                  carried.add(entry.name());
-                }
-              }
-            });
+          @Override
+          public void claimed(ClaimEntry entry) {
+            if (!carried.contains(entry.name()) && claims.carry(entry)) {
+              carried.add(entry.name());
+            }
+          }
+        });
   }
 
   private void release() throws IOException {
@@ -159,9 +157,8 @@ final class Compactor {
   void stop() {
     lock.lock();
     try {
-      closeSegment();
-    } catch (IOException e) {
       // It was only read.
+      JournalWriter.closeQuietly(this::closeSegment);
     } finally {
       lock.unlock();
     }

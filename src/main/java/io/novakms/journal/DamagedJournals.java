@@ -88,15 +88,8 @@ final class DamagedJournals {
     long number = own.numbers().isEmpty() ? 1 : own.numbers().last() + 1;
     try (JournalCopy copy = new JournalCopy(own, number)) {
       long nowMs = parts.setup().clock().millis();
-      copy.addIncarnation(
-          new IncarnationMark(
-              Math.max(nowMs, last + 1),
-              false,
-              Map.of(),
-              nowMs,
-              lostBytes,
-              salvages,
-              IncarnationMark.Basis.NONE));
+      IncarnationMark mark = new IncarnationMark(Math.max(nowMs, last + 1), false, Map.of(), nowMs);
+      copy.addIncarnation(mark.afterDamage(lostBytes, salvages));
       copy.addRecords(store);
       copy.seal(all.stream().anyMatch(JournalRemains::isRewritten));
       // Before the files are set aside: a crash in between must not look like an empty start.

@@ -56,13 +56,9 @@ final class EntryCodec {
   static byte[] encode(Forgotten record) {
     AppId app = record.app();
     AppId owner = LedgerKeys.isNamespace(app) ? LedgerKeys.owner(record.key()).orElse(app) : app;
+    byte[] mark = ByteBuffer.allocate(Long.BYTES).putLong(record.mark()).array();
     DataRecord name =
-        new DataRecord(
-            record.key(),
-            ByteBuffer.allocate(Long.BYTES).putLong(record.mark()).array(),
-            VectorClock.EMPTY,
-            record.updatedAtMs(),
-            0);
+        new DataRecord(record.key(), mark, VectorClock.EMPTY, record.updatedAtMs(), 0);
     return Arrays.concatenate(encodePlain(owner, FORGOTTEN_COVER), encodePlain(app, name));
   }
 
@@ -70,10 +66,7 @@ final class EntryCodec {
     byte[] entry = encodePlain(app, record);
     Optional<AppId> owner =
         LedgerKeys.isNamespace(app) ? LedgerKeys.owner(record.key()) : Optional.empty();
-    if (owner.isEmpty()) {
-      return entry;
-    }
-    return Arrays.concatenate(encodePlain(owner.get(), LEDGER_COVER), entry);
+    return owner.map(id -> Arrays.concatenate(encodePlain(id, LEDGER_COVER), entry)).orElse(entry);
   }
 
   static byte[] encode(ClaimEntry entry) {

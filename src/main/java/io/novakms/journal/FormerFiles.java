@@ -7,10 +7,12 @@ import io.novakms.journal.JournalException.Problem;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The segments that were set aside. No node reads them, and only an operator deletes them. */
 final class FormerFiles {
@@ -35,11 +37,12 @@ final class FormerFiles {
   /** Returns how many segments of damaged journals are still set aside. */
   static int countDamaged(Disk disk) throws IOException {
     Set<String> names = Set.copyOf(disk.list());
-    return (int)
-        names.stream()
-            .map(NAME::matcher)
-            .filter(name -> name.matches() && names.contains("former-" + name.group(1) + DAMAGED))
-            .count();
+    return (int) times(names).filter(time -> names.contains("former-" + time + DAMAGED)).count();
+  }
+
+  /** Returns the time at which each segment among {@code names} was set aside. */
+  private static Stream<String> times(Collection<String> names) {
+    return names.stream().map(NAME::matcher).filter(Matcher::matches).map(name -> name.group(1));
   }
 
   /** Sets one file aside, and returns its new name. The directory must be synced afterwards. */
@@ -62,13 +65,7 @@ final class FormerFiles {
 
   /** Throws a {@link JournalException} if {@link #MAX_JOURNALS} journals are already set aside. */
   static void requireRoom(Disk disk) throws IOException {
-    long journals =
-        disk.list().stream()
-            .map(NAME::matcher)
-            .filter(Matcher::matches)
-            .map(name -> name.group(1))
-            .distinct()
-            .count();
+    long journals = times(disk.list()).distinct().count();
     if (journals >= MAX_JOURNALS) {
       throw new JournalException(Problem.CROWDED, null, journals);
     }

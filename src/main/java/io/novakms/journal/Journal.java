@@ -9,7 +9,6 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.Forgotten;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,7 +35,6 @@ import java.util.function.UnaryOperator;
  * #open} and {@link #maintain}.
  */
 public final class Journal {
-  private final List<String> others;
   private final SegmentHistory loaded;
   private final JournalWriter writer;
   private final ClaimLog claims;
@@ -52,9 +50,7 @@ public final class Journal {
       SegmentFiles files,
       Closeable diskLock,
       LoadedSegments loaded,
-      LoadedClaims claimed)
-      throws IOException {
-    this.others = files.underOtherSecrets();
+      LoadedClaims claimed) {
     this.loaded = loaded.history();
     this.files = files;
     this.diskLock = new AtomicReference<>(diskLock);
@@ -82,15 +78,11 @@ public final class Journal {
       JournalSetup setup, Wallet wallet, MasterSecret secret, JournalReader records) {
     try {
       Closeable diskLock = lock(setup);
-      boolean opened = false;
       try {
-        Journal journal = open(setup, new SegmentFiles(setup, wallet, secret), diskLock, records);
-        opened = true;
-        return journal;
-      } finally {
-        if (!opened) {
-          diskLock.close();
-        }
+        return open(setup, new SegmentFiles(setup, wallet, secret), diskLock, records);
+      } catch (IOException | RuntimeException | Error e) {
+        diskLock.close();
+        throw e;
       }
     } catch (IOException e) {
       throw JournalException.of(e);
@@ -207,16 +199,10 @@ public final class Journal {
    * that meets another one does nothing.
    *
    * @param maxBytes how much of the oldest segment to read at most
+   * @param maxAgeMs older segments are cleaned too. The age of a loaded segment counts from its
+   *     end, so a replaced record can stay for twice that time
    */
-  public void maintain(CurrentRecords current, long maxBytes) {
-    maintain(current, maxBytes, Long.MAX_VALUE);
-  }
-
-  /**
-   * As above, and also cleans segments that are older than {@code maxAgeMs}. The age of a loaded
-   * segment counts from its end, so a replaced record can stay for twice that time.
-   */
-  void maintain(CurrentRecords current, long maxBytes, long maxAgeMs) {
+  public void maintain(CurrentRecords current, long maxBytes, long maxAgeMs) {
     writer.retry();
     compactor.step(current, maxBytes, maxAgeMs);
   }
@@ -303,7 +289,7 @@ public final class Journal {
    * As {@link #status()}; the problem of a failed journal is followed by {@code healingProblem}.
    */
   JournalStatus status(Optional<String> healingProblem) {
-    return writer.status(compactor.problem(), healingProblem, others);
+    return writer.status(compactor.problem(), healingProblem);
   }
 
   /**

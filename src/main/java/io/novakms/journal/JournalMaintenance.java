@@ -159,14 +159,10 @@ final class JournalMaintenance {
   }
 
   private void compact(Journal journal, CurrentRecords held) {
-    if (isLost.getAsBoolean()) {
-      // The lost segments may be copied back, and would be deleted if their numbers were released.
-      journal.maintain(held, CLEANED_BYTES);
-    } else {
-      // Twice this age leaves a quarter of a retention period for the compaction itself.
-      long maxAgeMs = parts.store().limits().tombstoneRetention().toMillis() / 8 * 7;
-      journal.maintain(held, CLEANED_BYTES, maxAgeMs);
-    }
+    // Twice this age leaves a quarter of a retention period for the compaction itself.
+    long maxAgeMs = parts.store().limits().tombstoneRetention().toMillis() / 8 * 7;
+    // The lost segments may be copied back, and would be deleted if their numbers were released.
+    journal.maintain(held, CLEANED_BYTES, isLost.getAsBoolean() ? Long.MAX_VALUE : maxAgeMs);
   }
 
   /** Logs a change for the worse, and its end, once. */

@@ -319,7 +319,8 @@ final class JournalOpening {
       boolean isUnread =
           mode == Mode.READ
               && memory == Memory.PARTIAL
-              && Journal.whileClosed(setup, () -> older.areNeededBeside(inherited));
+              && Journal.whileClosed(
+                  setup, () -> older.areNeededBeside(secret.generation(), inherited));
       source = isUnread ? Source.MEMBERS : Source.JOURNAL;
     }
     // What others wrote is not in this node's journal yet.

@@ -8,7 +8,6 @@ import io.novakms.store.StoreWalk;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -111,7 +110,7 @@ final class JournalRewrite {
 
   /** Logs a problem once, although the work is tried again every second. */
   private void report(String message, Throwable cause) {
-    if (!Objects.equals(message, problem)) {
+    if (!message.equals(problem)) {
       problem = message;
       LOG.log(Level.WARNING, message, cause);
     }

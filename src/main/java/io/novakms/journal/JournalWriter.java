@@ -169,15 +169,11 @@ final class JournalWriter {
 
   /** See {@link Journal#hasVanished}; segments up to {@code released} may be missing. */
   boolean hasVanished(long released) throws IOException {
-    return files.lacksAny(
-        ask(() -> queue.table().numbers()).stream().filter(number -> number > released).toList());
+    return files.lacksAny(ask(() -> queue.table().numbersAfter(released)));
   }
 
-  JournalStatus status(
-      Optional<JournalException> otherProblem,
-      Optional<String> healingProblem,
-      List<String> others) {
-    return ask(() -> queue.status(otherProblem, healingProblem, others));
+  JournalStatus status(Optional<JournalException> otherProblem, Optional<String> healingProblem) {
+    return ask(() -> queue.status(otherProblem, healingProblem));
   }
 
   private <T> T ask(Supplier<T> question) {
@@ -257,14 +253,10 @@ final class JournalWriter {
       }
     }
     if (incarnation > 0 && !written.isEmpty()) {
-      Pending last = written.get(written.size() - 1);
-      position =
-          Optional.of(
-              new JournalPosition(
-                  incarnation,
-                  files.generation(),
-                  last.segment().number(),
-                  last.offset() + last.size()));
+      Pending last = written.getLast();
+      long segment = last.segment().number();
+      long end = last.offset() + last.size();
+      position = Optional.of(new JournalPosition(incarnation, files.generation(), segment, end));
     }
   }
 

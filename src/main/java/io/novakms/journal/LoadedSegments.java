@@ -4,6 +4,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.DiskFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.List;
 
 /**
  * What a former process left, once it is loaded. First everything is checked; then the last segment
@@ -13,8 +14,9 @@ import java.lang.System.Logger.Level;
  * @param seal where the last segment has the seal behind which it has to say that the next one
  *     follows, before that is written to; 0 where it does, or there is none
  * @param records how many records were handed on
+ * @param others the files of journals under other master secrets
  */
-record LoadedSegments(SegmentHistory history, long seal, long records) {
+record LoadedSegments(SegmentHistory history, long seal, long records, List<String> others) {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
   private static final int COPY_BYTES = 1 << 16;
 
@@ -29,7 +31,7 @@ record LoadedSegments(SegmentHistory history, long seal, long records) {
     history.requireReadableBy(records);
     long seal = history.last() == 0 ? 0 : repair(files, history);
     tidy(files, history);
-    return new LoadedSegments(history, seal, history.deliver(records));
+    return new LoadedSegments(history, seal, history.deliver(records), files.underOtherSecrets());
   }
 
   /**

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -570,7 +569,7 @@ public final class NodeJournal {
 
   private static String words(Throwable cause) {
     return cause instanceof KmsException
-        ? Objects.toString(cause.getMessage())
+        ? String.valueOf(cause.getMessage())
         : "it could not be opened; the node's log has more";
   }
 }

@@ -42,16 +42,12 @@ final class OlderJournals {
   /**
    * Returns whether there is an older journal that no completion mark replaces. Opens no file.
    *
-   * @param inherited the journals of other wallets in the newest generation. Their marks do not
-   *     stand for a journal of this wallet
+   * @param generation only the journals of earlier generations count
+   * @param inherited the journals of other wallets in that generation. Their marks do not stand for
+   *     a journal of this wallet
    */
-  boolean areNeededBeside(InheritedJournals inherited) throws IOException {
-    return areNeeded(own, inherited);
-  }
-
-  private static boolean areNeeded(List<SegmentFiles> older, InheritedJournals inherited)
-      throws IOException {
-    for (SegmentFiles files : older) {
+  boolean areNeededBeside(int generation, InheritedJournals inherited) throws IOException {
+    for (SegmentFiles files : own.subList(own.size() - generation, own.size())) {
       if (!files.numbers().isEmpty() || !inherited.isAnyRewritten() && files.hasAnyWallet()) {
         return true;
       }
@@ -88,8 +84,7 @@ final class OlderJournals {
     if (history.lostBytes() > 0) {
       afterDamage.putIfAbsent(files.wallet(), history.incarnation().orElseThrow());
     }
-    List<SegmentFiles> older = own.subList(own.indexOf(files) + 1, own.size());
-    return !history.isRewritten() && areNeeded(older, inherited);
+    return !history.isRewritten() && areNeededBeside(files.generation(), inherited);
   }
 
   /** Returns the journals that {@link #read} has read. */

@@ -11,32 +11,28 @@ import java.io.IOException;
  *
  * <p>The mark is an empty file, which a full disk can take. It is named like an unfinished segment,
  * so every release removes it after the last segment, or if that wallet writes again.
+ *
+ * @param segment the name of any segment of the journal
  */
-final class ReplacedMark {
-  private final Disk disk;
-  private final String name;
-
-  /** Refers to the mark of the journal that has a segment with this name. */
-  ReplacedMark(Disk disk, String segment) {
-    this.disk = disk;
-    this.name =
-        segment.substring(0, segment.lastIndexOf('-') + 1) + "replaced.segment" + Draft.SUFFIX;
+record ReplacedMark(Disk disk, String segment) {
+  private String name() {
+    return segment.substring(0, segment.lastIndexOf('-') + 1) + "replaced.segment" + Draft.SUFFIX;
   }
 
   boolean exists() throws IOException {
-    return disk.list().contains(name);
+    return disk.list().contains(name());
   }
 
   /** Returns once the mark is on the disk. */
   void write() throws IOException {
     if (!exists()) {
-      disk.create(name, 0).close();
+      disk.create(name(), 0).close();
     }
     disk.sync();
   }
 
   /** Removes the mark. The removal of all segments must be on the disk. */
   void delete() throws IOException {
-    disk.delete(name);
+    disk.delete(name());
   }
 }

@@ -13,7 +13,6 @@ final class Segment implements Closeable {
   /** The frame that ends a segment, and the one behind the seal. */
   private static final int END_BYTES = 2 * Frame.MARK_BYTES;
 
-  private final String name;
   private final SegmentHeader header;
   private final DiskFile file;
   private final FrameCodec codec;
@@ -22,14 +21,13 @@ final class Segment implements Closeable {
   private byte[] mark;
 
   Segment(String name, SegmentHeader header, DiskFile file, JournalKey key) {
-    this.name = name;
     this.header = header;
     this.file = file;
     this.codec = new FrameCodec(name, header.number(), key.cipher(header.encoded()));
   }
 
   String name() {
-    return name;
+    return codec.file();
   }
 
   long number() {
@@ -82,7 +80,7 @@ final class Segment implements Closeable {
   /** Says behind the seal at {@code sealOffset} that the next segment follows. */
   void markOpened(long sealOffset) throws IOException {
     if (file.size() != sealOffset + END_BYTES) {
-      throw GuardedFile.overwritten(name);
+      throw GuardedFile.overwritten(name());
     }
     mark(FrameKind.OPENED, sealOffset + Frame.MARK_BYTES);
   }

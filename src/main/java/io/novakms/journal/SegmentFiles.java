@@ -97,7 +97,7 @@ final class SegmentFiles {
   Collection<List<String>> namesByWallet() throws IOException {
     int prefix = identity.filePrefix().length();
     return disk.list().stream()
-        .filter(name -> isSegment(name) && isUnderSecret(name))
+        .filter(name -> isSegment(name) && isUnder(identity.secret(), name))
         .sorted()
         .collect(
             Collectors.groupingBy(
@@ -124,17 +124,13 @@ final class SegmentFiles {
     return name.matches(ANY);
   }
 
-  private boolean isUnderSecret(String name) {
-    return isUnder(identity.secret(), name);
-  }
-
   private boolean isUnder(SecretHash secret, String name) {
     return name.contains("-" + new JournalIdentity(wallet(), secret).secretDigits() + "-");
   }
 
   /** Returns whether any wallet has a segment under this secret. */
   boolean hasAnyWallet() throws IOException {
-    return disk.list().stream().anyMatch(name -> isSegment(name) && isUnderSecret(name));
+    return !namesByWallet().isEmpty();
   }
 
   /**
@@ -215,20 +211,17 @@ final class SegmentFiles {
 
   /** The numbers of all that there are. */
   TreeSet<Long> numbers() throws IOException {
-    TreeSet<Long> numbers = new TreeSet<>();
     String prefix = identity.filePrefix();
-    for (String name : disk.list()) {
-      if (name.startsWith(prefix) && isSegment(name)) {
-        numbers.add(numberOf(name));
-      }
-    }
-    return numbers;
+    return disk.list().stream()
+        .filter(name -> name.startsWith(prefix) && isSegment(name))
+        .map(SegmentFiles::numberOf)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The segments under other master secrets, which are left alone. */
   List<String> underOtherSecrets() throws IOException {
     return disk.list().stream()
-        .filter(name -> isSegment(name) && !isUnderSecret(name))
+        .filter(name -> isSegment(name) && !isUnder(identity.secret(), name))
         .filter(name -> earlier.stream().noneMatch(secret -> isUnder(secret, name)))
         .sorted()
         .toList();

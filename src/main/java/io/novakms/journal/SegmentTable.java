@@ -86,9 +86,9 @@ final class SegmentTable {
     released++;
   }
 
-  /** Returns the numbers of all segments. */
-  List<Long> numbers() {
-    return List.copyOf(bytesByNumber.keySet());
+  /** Returns the numbers of the segments after {@code number}. */
+  List<Long> numbersAfter(long number) {
+    return List.copyOf(bytesByNumber.tailMap(number, false).keySet());
   }
 
   int count() {

@@ -49,17 +49,17 @@ final class Tail {
 
   /** Gives all further places in the spare segment, which must exist. */
   void roll() {
-    use(spare);
+    segment = spare;
+    offset = SegmentHeader.BYTES;
     spare = null;
   }
 
   /** Takes a segment that was made. */
   void add(Segment made) {
     problem = null;
+    spare = made;
     if (segment == null) {
-      use(made);
-    } else {
-      spare = made;
+      roll();
     }
   }
 
@@ -86,10 +86,5 @@ final class Tail {
   /** Where the last frame ends that was given a place in the segment in use. */
   long offset() {
     return offset;
-  }
-
-  private void use(Segment next) {
-    segment = next;
-    offset = SegmentHeader.BYTES;
   }
 }

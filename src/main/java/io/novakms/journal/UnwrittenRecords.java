@@ -37,16 +37,12 @@ record UnwrittenRecords(RecordsUnderSecret store, Journal journal, Scheduler sch
       pendingBytes += change.record().chargedBytes();
       if (pendingBytes > MOST_PENDING_BYTES) {
         pendingBytes = 0;
-        awaitDurable();
+        await(journal.durable());
       }
     }
     if (pendingBytes > 0) {
-      awaitDurable();
+      await(journal.durable());
     }
-  }
-
-  private void awaitDurable() {
-    await(journal.durable());
   }
 
   /** Waits for a result of the journal, and throws as {@link #write} does. */

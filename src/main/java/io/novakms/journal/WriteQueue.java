@@ -233,14 +233,12 @@ final class WriteQueue {
     return failure != null || closing;
   }
 
-  JournalStatus status(
-      Optional<JournalException> otherProblem,
-      Optional<String> healingProblem,
-      List<String> others) {
+  JournalStatus status(Optional<JournalException> otherProblem, Optional<String> healingProblem) {
     String healing = failure == null ? "" : healingProblem.map(why -> ". " + why).orElse("");
+    JournalException refusal = full != null ? full : tail.problem();
     return new JournalStatus(
-        state(),
-        Optional.ofNullable(failure != null ? failure : full != null ? full : tail.problem())
+        state(refusal),
+        Optional.ofNullable(failure != null ? failure : refusal)
             .or(() -> otherProblem)
             .map(problem -> problem.getMessage() + healing),
         table.count(),
@@ -253,22 +251,19 @@ final class WriteQueue {
         table.released(),
         loaded.records(),
         loaded.history().tornBytes(),
-        others);
+        loaded.others());
   }
 
-  private State state() {
+  private State state(JournalException refusal) {
     if (failure != null) {
       return State.FAILED;
     }
     if (closing) {
       return State.CLOSED;
     }
-    if (full != null) {
-      return State.FULL;
-    }
-    if (tail.problem() == null) {
+    if (refusal == null) {
       return State.OPEN;
     }
-    return tail.problem().problem() == Problem.FULL ? State.FULL : State.NO_SEGMENT;
+    return refusal.problem() == Problem.FULL ? State.FULL : State.NO_SEGMENT;
   }
 }

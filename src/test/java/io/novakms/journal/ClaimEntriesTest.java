@@ -117,7 +117,7 @@ class ClaimEntriesTest {
   private void compact() {
     for (int i = 0; i < 60; i++) {
       journal.append(Fixtures.APP, Fixtures.value("other", i + 1, "replaced ".repeat(20)));
-      journal.maintain(NOTHING, 2_000);
+      journal.maintain(NOTHING, 2_000, Long.MAX_VALUE);
     }
   }
 

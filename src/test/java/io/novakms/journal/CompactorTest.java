@@ -48,9 +48,9 @@ class CompactorTest {
 
   @Test
   void callLooksAtNoMoreThanItMay() {
-    journal.maintain(current, 0);
+    journal.maintain(current, 0, Long.MAX_VALUE);
     assertThat(asked).isZero();
-    journal.maintain(current, 1);
+    journal.maintain(current, 1, Long.MAX_VALUE);
     assertThat(asked).isEqualTo(1);
   }
 
@@ -58,7 +58,7 @@ class CompactorTest {
   void segmentStaysUntilItsReleaseIsOnTheDisk() {
     String oldest = disk.segments().get(0);
     for (int i = 0; i < 20; i++) {
-      journal.maintain(current, 1000);
+      journal.maintain(current, 1000, Long.MAX_VALUE);
     }
     assertThat(disk.segments()).contains(oldest);
   }
@@ -89,17 +89,17 @@ class CompactorTest {
   @Test
   void directoryThatCannotBeSyncedEndsTheJournal() {
     for (int i = 0; i < 3; i++) {
-      journal.maintain(current, 1000);
+      journal.maintain(current, 1000, Long.MAX_VALUE);
     }
     executor.runAll();
     disk.failsAt(2, new Random(1));
-    journal.maintain(current, 1000);
+    journal.maintain(current, 1000, Long.MAX_VALUE);
     assertThat(journal.status().state()).isEqualTo(JournalStatus.State.FAILED);
   }
 
   private void clean(long bytes) {
     for (int i = 0; i < 40; i++) {
-      journal.maintain(current, bytes);
+      journal.maintain(current, bytes, Long.MAX_VALUE);
       executor.runAll();
     }
   }

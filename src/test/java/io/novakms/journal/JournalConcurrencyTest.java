@@ -69,7 +69,7 @@ class JournalConcurrencyTest {
         writers.submit(
             () -> {
               while (!done.get()) {
-                journal.maintain(store, 4096);
+                journal.maintain(store, 4096, Long.MAX_VALUE);
                 Thread.onSpinWait();
               }
             });

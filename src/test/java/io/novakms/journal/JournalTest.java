@@ -126,7 +126,7 @@ class JournalTest {
     long operations = disk.operations();
     assertThat(refusal(journal).problem()).isEqualTo(Problem.FAILED);
     assertThat(refusal(journal).kind()).isEqualTo(KmsException.Kind.UNAVAILABLE);
-    journal.maintain(EVERYTHING, Long.MAX_VALUE);
+    journal.maintain(EVERYTHING, Long.MAX_VALUE, Long.MAX_VALUE);
     CompletableFuture<Void> closed = close(journal);
     assertThat(closed).isCompletedExceptionally();
     assertThat(disk.operations()).isEqualTo(operations);
@@ -154,7 +154,7 @@ class JournalTest {
     assertThat(journal.status().state()).isEqualTo(State.FULL);
     disk.capacity(Long.MAX_VALUE);
     assertThat(refusal(journal).problem()).isEqualTo(Problem.FULL);
-    journal.maintain(EVERYTHING, 0);
+    journal.maintain(EVERYTHING, 0, Long.MAX_VALUE);
     executor.runAll();
     CompletableFuture<Void> after = journal.append(Fixtures.APP, next("after"));
     executor.runAll();
@@ -177,7 +177,7 @@ class JournalTest {
         assertThat(e.problem()).isEqualTo(Problem.FULL);
       }
       executor.runAll();
-      journal.maintain(onlyTheLast, 2048);
+      journal.maintain(onlyTheLast, 2048, Long.MAX_VALUE);
       executor.runAll();
     }
     assertThat(held[0].updatedAtMs()).isGreaterThan(Fixtures.NOW_MS + 290);
@@ -328,7 +328,7 @@ class JournalTest {
       journal.append(Fixtures.APP, held);
       executor.runAll();
       for (int step = 0; step < 5; step++) {
-        journal.maintain(new HeldRecords(held::equals, 200), 4096);
+        journal.maintain(new HeldRecords(held::equals, 200), 4096, Long.MAX_VALUE);
         executor.runAll();
       }
       close(journal);

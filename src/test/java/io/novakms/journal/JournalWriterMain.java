@@ -34,7 +34,7 @@ final class JournalWriterMain {
       new Thread(() -> write(journal, store, name, first)).start();
     }
     while (true) {
-      journal.maintain(store, 4096);
+      journal.maintain(store, 4096, Long.MAX_VALUE);
       Thread.onSpinWait();
     }
   }

@@ -134,7 +134,7 @@ class MaintenanceSafeguardsTest {
     }
     Journal journal = Fixtures.open(disk, Runnable::run, restarts);
 
-    journal.maintain(new HeldRecords(any -> true, 1 << 20), 1 << 16);
+    journal.maintain(new HeldRecords(any -> true, 1 << 20), 1 << 16, Long.MAX_VALUE);
 
     assertThat(journal.status().releasedSegments() > 0).isEqualTo(isCompacted);
   }
@@ -145,7 +145,7 @@ class MaintenanceSafeguardsTest {
     disk.capacity((long) segments * Fixtures.SEGMENT_BYTES);
     Journal journal = Fixtures.open(disk, Runnable::run, 1);
 
-    journal.maintain(new HeldRecords(any -> false, 0), 1 << 16);
+    journal.maintain(new HeldRecords(any -> false, 0), 1 << 16, Long.MAX_VALUE);
 
     assertThat(journal.status().state()).isEqualTo(State.FULL);
   }
@@ -160,7 +160,7 @@ class MaintenanceSafeguardsTest {
     journal.append(Fixtures.APP, Fixtures.value("key", 2, "x".repeat(400)));
     tasks.remove(1).run();
 
-    journal.maintain(new HeldRecords(any -> false, 0), 1 << 16);
+    journal.maintain(new HeldRecords(any -> false, 0), 1 << 16, Long.MAX_VALUE);
     disk.capacity(Long.MAX_VALUE);
     tasks.remove(1).run();
 
@@ -191,7 +191,10 @@ class MaintenanceSafeguardsTest {
     journal.append(Fixtures.APP, Fixtures.value("key", 1, "x".repeat(400)));
     journal.append(Fixtures.APP, Fixtures.value("key", 2, "x".repeat(400)));
 
-    journal.maintain(new HeldRecords(any -> false, hasWaste ? 0 : Fixtures.SEGMENT_BYTES), 1 << 16);
+    journal.maintain(
+        new HeldRecords(any -> false, hasWaste ? 0 : Fixtures.SEGMENT_BYTES),
+        1 << 16,
+        Long.MAX_VALUE);
 
     assertThat(journal.status().releasedSegments()).isEqualTo(hasWaste ? 1 : 0);
   }

@@ -163,7 +163,7 @@ final class ModelNode implements CurrentRecords {
     } else if (choice < 65) {
       forget(key);
     } else if (choice < 80) {
-      journal.maintain(this, 300);
+      journal.maintain(this, 300, Long.MAX_VALUE);
     } else {
       executor.runOne();
     }

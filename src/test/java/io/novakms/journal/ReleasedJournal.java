@@ -92,7 +92,7 @@ final class ReleasedJournal implements CurrentRecords {
     start(scratch, INCARNATIONS.get(0), 0);
     fill();
     for (int i = 0; i < 60; i++) {
-      journal.maintain(this, 2_000);
+      journal.maintain(this, 2_000, Long.MAX_VALUE);
       put(Fixtures.APP, "busy", "value " + i, 0);
     }
     Map<String, Change> whole = new TreeMap<>(held);

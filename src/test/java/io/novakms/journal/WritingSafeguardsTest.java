@@ -59,7 +59,7 @@ class WritingSafeguardsTest {
     close();
     open();
     fill(3);
-    journal.maintain(NONE, 1);
+    journal.maintain(NONE, 1, Long.MAX_VALUE);
 
     assertThat(close()).isCompleted();
     assertThat(watched.openFiles()).isEmpty();
@@ -123,8 +123,8 @@ class WritingSafeguardsTest {
     assertThat(journal.status().state()).isEqualTo(State.NO_SEGMENT);
     assertThat(disk.files()).isEqualTo(disk.segments());
 
-    journal.maintain(ALL, 0);
-    journal.maintain(ALL, 0);
+    journal.maintain(ALL, 0, Long.MAX_VALUE);
+    journal.maintain(ALL, 0, Long.MAX_VALUE);
 
     assertThat(tasks).hasSize(1);
     assertThat(close()).isCompleted();
@@ -137,7 +137,7 @@ class WritingSafeguardsTest {
     fill(2);
     close();
 
-    journal.maintain(ALL, 0);
+    journal.maintain(ALL, 0, Long.MAX_VALUE);
 
     assertThat(tasks).isEmpty();
   }
@@ -167,7 +167,7 @@ class WritingSafeguardsTest {
     open();
     assertThat(journal.status().state()).isEqualTo(State.FULL);
     if (retries) {
-      journal.maintain(ALL, 0);
+      journal.maintain(ALL, 0, Long.MAX_VALUE);
       runTasks();
       fill(1);
       assertThat(watched.openFiles()).doesNotContain(segment(0));
@@ -360,7 +360,7 @@ class WritingSafeguardsTest {
   @Test
   void anotherThreadCanCloseTheJournal() {
     fill(1);
-    journal.maintain(ALL, 1);
+    journal.maintain(ALL, 1, Long.MAX_VALUE);
 
     assertThat(CompletableFuture.supplyAsync(this::close).thenCompose(closed -> closed))
         .succeedsWithin(Duration.ofSeconds(30));
