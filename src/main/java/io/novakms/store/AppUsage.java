@@ -127,20 +127,20 @@ final class AppUsage {
   }
 
   void added(Entry entry) {
-    Charge charge = Charge.of(entry, false);
-    held = held.plus(charge);
-    values += Long.signum(charge.live());
-    countOverdue(charge.overdue());
-    totals.added(entry);
+    count(Charge.of(entry, false));
+    totals.count(entry, 1);
   }
 
   void removed(Entry entry, boolean hadExpired) {
-    Charge charge = Charge.of(entry, hadExpired);
-    held = held.minus(charge);
-    values -= Long.signum(charge.live());
-    countOverdue(-charge.overdue());
-    totals.removed(entry);
+    count(Charge.NONE.minus(Charge.of(entry, hadExpired)));
+    totals.count(entry, -1);
     totals.expired(hadExpired ? -1 : 0);
+  }
+
+  private void count(Charge change) {
+    held = held.plus(change);
+    values += Long.signum(change.live());
+    countOverdue(change.overdue());
   }
 
   /** Brings the budget and the totals up to date after a change. */
@@ -183,9 +183,7 @@ final class AppUsage {
 
   /** Moves a value into the history, or back if the clock has stepped back. */
   void expired(Entry entry, boolean hasExpired) {
-    Charge change = Charge.of(entry, hasExpired).minus(Charge.of(entry, !hasExpired));
-    held = held.plus(change);
-    values += Long.signum(change.live());
+    count(Charge.of(entry, hasExpired).minus(Charge.of(entry, !hasExpired)));
     totals.expired(hasExpired ? 1 : -1);
   }
 
@@ -197,7 +195,7 @@ final class AppUsage {
     hasEnded = true;
     budget.add(excess(booked) + booked.overdue(), -excess(booked));
     countOverdue(-held.overdue());
-    records.forEach(totals::removed);
+    records.forEach(entry -> totals.count(entry, -1));
     totals.expired(-expired);
     totals.namespaces(hasRecords ? -1 : 0);
     totals.moved(fullness, null);

@@ -46,17 +46,16 @@ import java.util.random.RandomGenerator;
  * <p>Thread-safe.
  */
 public final class DataStore {
-  private final Supplier<Wallet> self;
   private volatile StoreLimits limits;
   private final Clock clock;
   private final InstantSource forgetting;
   private final ChangeFeed feed;
   private final RecordLog log;
-  private final WalletPool pool = new WalletPool();
   private final ReplacedRecords replaced = new ReplacedRecords();
   private final FormerStores former = new FormerStores();
   private final StoreBudget budget;
   private final StoreTotals totals;
+  private final Namespace.Shared shared;
   volatile RecordsUnderSecret stored;
   private boolean isAside;
 
@@ -77,7 +76,7 @@ public final class DataStore {
       InstantSource forgetting,
       RandomGenerator random,
       RecordLog log) {
-    this.self = Objects.requireNonNull(self, "self");
+    Objects.requireNonNull(self, "self");
     this.limits = Objects.requireNonNull(limits, "limits");
     this.clock = Objects.requireNonNull(clock, "clock");
     this.forgetting = Objects.requireNonNull(forgetting, "forgetting");
@@ -85,6 +84,9 @@ public final class DataStore {
     this.log = Objects.requireNonNull(log, "log");
     this.budget = new StoreBudget(limits, former, forgetting);
     this.totals = new StoreTotals(budget, former);
+    this.shared =
+        new Namespace.Shared(
+            self, this::limits, feed, log, new WalletPool(), replaced, budget, totals);
     this.stored = storedUnder(null);
   }
 
@@ -126,7 +128,7 @@ public final class DataStore {
     back.ifPresent(
         known -> {
           next.restore(known.entries());
-          budget.add(-known.bytes());
+          budget.add(-known.bytes(), 0);
         });
     stored = next;
     return back.isPresent() ? SwitchOutcome.RETURNED : SwitchOutcome.EMPTY;
@@ -176,13 +178,14 @@ public final class DataStore {
               .filter(entry -> !LedgerKeys.isNamespace(entry.app))
               .mapToLong(entry -> entry.chargedBytes)
               .sum();
-      budget.add(-former.add(new FormerStores.Former(secret, entries, bytes, forgetting.millis())));
+      long freed = former.add(new FormerStores.Former(secret, entries, bytes, forgetting.millis()));
+      budget.add(-freed, 0);
     }
   }
 
   /** Forgets what was set aside under {@code hash}. */
   public synchronized void discard(SecretHash hash) {
-    former.take(hash).ifPresent(known -> budget.add(-known.bytes()));
+    former.take(hash).ifPresent(known -> budget.add(-known.bytes(), 0));
   }
 
   /**
@@ -237,22 +240,7 @@ public final class DataStore {
   }
 
   private RecordsUnderSecret storedUnder(SecretHash hash) {
-    return new RecordsUnderSecret(
-        hash,
-        clock,
-        forgetting,
-        new StoreDigest(this::isForgettable),
-        (app, digest, closed) ->
-            new Namespace(
-                app,
-                self.get(),
-                limits,
-                feed,
-                log,
-                pool,
-                replaced,
-                new AppUsage(app, this::limits, budget, totals),
-                digest,
-                closed));
+    StoreDigest digest = new StoreDigest(this::isForgettable);
+    return new RecordsUnderSecret(hash, clock, forgetting, digest, shared);
   }
 }

@@ -49,11 +49,6 @@ final class Expiry {
     return false;
   }
 
-  /** How many values are {@linkplain #settle settled}. */
-  int settled() {
-    return expired.size();
-  }
-
   /** The {@link Entry#deadlineMs} that {@code record} has by itself. */
   static long deadlineMs(DataRecord record) {
     return record.isTombstone() ? record.updatedAtMs() : record.expiresAtMs();

@@ -2,8 +2,7 @@ package io.novakms.store;
 
 import io.novakms.model.SecretHash;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +21,7 @@ final class FormerStores {
    */
   static final int MOST = 16;
 
-  private final Deque<Former> stores = new ArrayDeque<>();
+  private final List<Former> stores = new ArrayList<>();
 
   /**
    * The records under one secret.
@@ -48,12 +47,11 @@ final class FormerStores {
 
   /** Files the records of the {@code earlier} hashes under {@code hash}. */
   synchronized void rotate(List<SecretHash> earlier, SecretHash hash) {
-    List<Former> all = List.copyOf(stores);
-    stores.clear();
-    for (Former one : all) {
-      boolean isContinued = earlier.contains(one.secret());
-      stores.add(isContinued ? new Former(hash, one.entries(), one.bytes(), one.sinceMs()) : one);
-    }
+    stores.replaceAll(
+        one ->
+            earlier.contains(one.secret())
+                ? new Former(hash, one.entries(), one.bytes(), one.sinceMs())
+                : one);
   }
 
   /** Takes the records of {@code secret} out. */
@@ -69,8 +67,7 @@ final class FormerStores {
    * @return how many bytes they took; 0 where there are none to give up
    */
   synchronized long dropOldest(long nowMs) {
-    Former oldest = stores.peekFirst();
-    if (oldest == null || nowMs - oldest.sinceMs() < LEAST.toMillis()) {
+    if (stores.isEmpty() || nowMs - stores.getFirst().sinceMs() < LEAST.toMillis()) {
       return 0;
     }
     return stores.removeFirst().bytes();

@@ -15,7 +15,7 @@ final class KeyIndex {
   private static final int MIN_BLOCK = 64;
 
   /** Never empty. Only a sole block may be shorter than {@link #MIN_BLOCK}. */
-  private final ArrayList<String[]> blocks = new ArrayList<>(1);
+  private final List<String[]> blocks = new ArrayList<>(1);
 
   KeyIndex() {
     blocks.add(new String[0]);
@@ -47,13 +47,6 @@ final class KeyIndex {
         joinWithNext(Math.max(0, number - 1));
       }
     }
-  }
-
-  /** Removes all keys. */
-  void clear() {
-    blocks.clear();
-    blocks.add(new String[0]);
-    blocks.trimToSize();
   }
 
   /**

@@ -41,7 +41,7 @@ final class Namespace {
   private final Expiry expiry;
 
   /** The keys of the values that were not yet seen to have expired. */
-  private final KeyIndex listed = new KeyIndex();
+  private KeyIndex listed = new KeyIndex();
 
   /**
    * The latest time of a record that all members had and that is forgotten. Guarded by the lock.
@@ -52,33 +52,36 @@ final class Namespace {
   final ConcurrentMap<String, Entry> entries = new ConcurrentHashMap<>();
 
   /**
-   * An empty namespace.
+   * The parts of a store that all its namespaces use.
    *
    * @param log gets each record before it can be seen
-   * @param usage of no records
-   * @param digest is told what is stored here
-   * @param closed whether nothing may be stored here any more; once true, it stays so
    */
-  Namespace(
-      AppId app,
-      Wallet self,
-      StoreLimits limits,
+  record Shared(
+      Supplier<Wallet> self,
+      Supplier<StoreLimits> limits,
       ChangeFeed feed,
       RecordLog log,
       WalletPool pool,
       ReplacedRecords replaced,
-      AppUsage usage,
-      Supplier<StoreDigest> digest,
-      BooleanSupplier closed) {
+      StoreBudget budget,
+      StoreTotals totals) {}
+
+  /**
+   * An empty namespace.
+   *
+   * @param digest is told what is stored here
+   * @param closed whether nothing may be stored here any more; once true, it stays so
+   */
+  Namespace(AppId app, Shared store, Supplier<StoreDigest> digest, BooleanSupplier closed) {
     this.app = app;
-    this.self = self;
-    this.feed = feed;
-    this.log = log;
-    this.pool = pool;
-    this.replaced = replaced;
+    this.self = store.self().get();
+    this.feed = store.feed();
+    this.log = store.log();
+    this.pool = store.pool();
+    this.replaced = store.replaced();
     this.own = new LocalWriteClock(self);
-    this.expiry = new Expiry(limits);
-    this.usage = usage;
+    this.expiry = new Expiry(store.limits().get());
+    this.usage = new AppUsage(app, store.limits(), store.budget(), store.totals());
     this.digest = digest;
     this.closed = closed;
   }
@@ -185,12 +188,9 @@ final class Namespace {
    * is not known to have it.
    */
   Optional<DataRecord> deleteAgain(String key, Stamping stamping, long nowMs, long forgetMs) {
-    return delete(
-        key,
-        stamping,
-        nowMs,
-        forgetMs,
-        held -> held.record.isTombstone() && held.origin == null && !feed.isReplicated(held));
+    Predicate<Entry> isUnfinished =
+        held -> held.record.isTombstone() && held.origin == null && !feed.isReplicated(held);
+    return delete(key, stamping, nowMs, forgetMs, isUnfinished);
   }
 
   private synchronized Optional<DataRecord> delete(
@@ -350,8 +350,8 @@ final class Namespace {
   synchronized List<Entry> empty() {
     List<Entry> all = List.copyOf(entries.values());
     entries.clear();
-    listed.clear();
-    usage.end(all, expiry.settled());
+    listed = new KeyIndex();
+    usage.end(all, expiry.expired.size());
     return all;
   }
 
@@ -487,8 +487,7 @@ final class Namespace {
 
   /** The record of a write of now; it is not stored yet, and nothing has changed. */
   private DataRecord draft(String key, byte[] ciphertext, long ttlMs, long nowMs) {
-    Entry previous = entries.get(key);
-    DataRecord held = previous == null ? null : previous.record;
+    DataRecord held = record(key).orElse(null);
     long stamp = own.stamp(nowMs, held);
     VectorClock version = pool.shared(own.version(nowMs, held));
     String same = held == null ? key : held.key();

@@ -5,6 +5,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.store.Namespace.Shared;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -13,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -33,24 +33,18 @@ public final class RecordsUnderSecret {
   private volatile SecretHash secret;
   private volatile boolean closed;
 
-  /** Creates the namespace of an app. */
-  interface Maker {
-    Namespace make(AppId app, Supplier<StoreDigest> digest, BooleanSupplier closed);
-  }
-
   /**
    * An empty store.
    *
    * @param secret null where it is not known yet
-   * @param maker makes the namespace of an app, which asks whether the store is closed
    */
   RecordsUnderSecret(
-      SecretHash secret, Clock clock, InstantSource forgetting, StoreDigest digest, Maker maker) {
+      SecretHash secret, Clock clock, InstantSource forgetting, StoreDigest digest, Shared shared) {
     this.secret = secret;
     this.clock = clock;
     this.forgetting = forgetting;
     this.build = new DigestBuild(digest, this::walk);
-    this.create = app -> maker.make(app, () -> build.digest, () -> closed);
+    this.create = app -> new Namespace(app, shared, () -> build.digest, () -> closed);
   }
 
   /**

@@ -69,11 +69,7 @@ final class StoreBudget {
     return Math.max(0, limits.maxHistoryBytes() - (history - own)) / 3 * 2;
   }
 
-  /** Counts a change of the main part that needs no room, or for which there is room. */
-  void add(long moreMain) {
-    add(moreMain, 0);
-  }
-
+  /** Counts a change that needs no room, or for which there is room. */
   synchronized void add(long moreMain, long moreHistory) {
     main += moreMain;
     history += moreHistory;

@@ -1,7 +1,6 @@
 package io.novakms.store;
 
-import io.novakms.diagnostics.Counts;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -47,9 +46,7 @@ public final class StoreTotals {
   private final LongAdder tombstones = new LongAdder();
   private final LongAdder ledgers = new LongAdder();
   private final LongAdder bytes = new LongAdder();
-  // Counts go up only: an app that is no longer as full is counted here.
-  private final Counts<Fullness> entered = new Counts<>(List.of(Fullness.values()));
-  private final Counts<Fullness> left = new Counts<>(List.of(Fullness.values()));
+  private final AtomicLongArray byFullness = new AtomicLongArray(Fullness.values().length);
 
   private final StoreBudget budget;
   private final FormerStores former;
@@ -106,15 +103,7 @@ public final class StoreTotals {
 
   /** How many apps are at {@code fullness} of their quota, of those that have or had records. */
   public long apps(Fullness fullness) {
-    return entered.of(fullness) - left.of(fullness);
-  }
-
-  void added(Entry entry) {
-    count(entry, 1);
-  }
-
-  void removed(Entry entry) {
-    count(entry, -1);
+    return byFullness.get(fullness.ordinal());
   }
 
   /** That {@code many} values more than before were seen to have expired; or fewer, if negative. */
@@ -125,10 +114,10 @@ public final class StoreTotals {
   /** That an app is as full as {@code to}, and no longer as {@code from}; null for neither. */
   void moved(Fullness from, Fullness to) {
     if (from != null) {
-      left.add(from);
+      byFullness.decrementAndGet(from.ordinal());
     }
     if (to != null) {
-      entered.add(to);
+      byFullness.incrementAndGet(to.ordinal());
     }
   }
 
@@ -142,7 +131,8 @@ public final class StoreTotals {
     return Math.max(0, counted.sum());
   }
 
-  private void count(Entry entry, int many) {
+  /** Adds {@code entry} if {@code many} is 1, and takes it out if that is -1. */
+  void count(Entry entry, int many) {
     LongAdder ofApps = entry.record.isTombstone() ? tombstones : values;
     (LedgerKeys.isNamespace(entry.app) ? ledgers : ofApps).add(many);
     bytes.add(many * (long) entry.chargedBytes);
