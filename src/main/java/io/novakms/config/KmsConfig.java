@@ -199,12 +199,7 @@ public record KmsConfig(
       Optional<Pcr> signer,
       Optional<String> root,
       OlderImages older,
-      boolean strict) {
-    /** Copies the list. */
-    public PeerAttestation {
-      images = List.copyOf(images);
-    }
-  }
+      boolean strict) {}
 
   /**
    * Who keeps shares of the master secret.
@@ -299,11 +294,6 @@ public record KmsConfig(
    *     ({@code wallet/eth/app/}); none where no key is
    */
   public record Writes(WriteConcern concern, Duration timeout, List<String> createOnly) {
-    /** Copies the list. */
-    public Writes {
-      createOnly = List.copyOf(createOnly);
-    }
-
     /** Whether a value under {@code key} is written once, and then only deleted. */
     public boolean isCreateOnly(String key) {
       return createOnly.stream().anyMatch(key::startsWith);
@@ -380,14 +370,7 @@ public record KmsConfig(
       List<Wallet> operators,
       List<Wallet> backupOperators,
       boolean auditRequired,
-      boolean auditSignatures) {
-    /** Copies the lists. */
-    public Auth {
-      trustedProxies = List.copyOf(trustedProxies);
-      operators = List.copyOf(operators);
-      backupOperators = List.copyOf(backupOperators);
-    }
-  }
+      boolean auditSignatures) {}
 
   /**
    * Requests.
@@ -449,10 +432,5 @@ public record KmsConfig(
    * @param token {@code KMS_METRICS_TOKEN}: where it is set, only a caller that sends it may
    */
   public record Metrics(
-      boolean enabled, List<AddressBlock> allowed, Optional<SensitiveText> token) {
-    /** Copies the list. */
-    public Metrics {
-      allowed = List.copyOf(allowed);
-    }
-  }
+      boolean enabled, List<AddressBlock> allowed, Optional<SensitiveText> token) {}
 }

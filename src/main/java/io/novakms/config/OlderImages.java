@@ -10,10 +10,4 @@ import java.util.List;
  *     receive it
  * @param refused {@code KMS_PEER_REFUSED}: they may do neither, even if they are signed
  */
-public record OlderImages(List<Measurement> predecessors, List<Measurement> refused) {
-  /** Copies the lists. */
-  public OlderImages {
-    predecessors = List.copyOf(predecessors);
-    refused = List.copyOf(refused);
-  }
-}
+public record OlderImages(List<Measurement> predecessors, List<Measurement> refused) {}

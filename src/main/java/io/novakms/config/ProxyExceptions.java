@@ -30,11 +30,6 @@ public record ProxyExceptions(List<String> entries) {
   private static final Pattern NAME = Pattern.compile("[\\w.*-]+");
   private static final Pattern LOCALHOST = Pattern.compile("(.+\\.)?localhost\\.?");
 
-  /** Copies the list. */
-  public ProxyExceptions {
-    entries = List.copyOf(entries);
-  }
-
   /** Reads a list that is separated by commas, semicolons or white space. */
   static ProxyExceptions parse(String text) {
     return new ProxyExceptions(

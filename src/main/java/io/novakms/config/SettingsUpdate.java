@@ -16,10 +16,4 @@ public record SettingsUpdate(List<Change> applied, List<String> warnings) {
       return name + " changed from " + before + " to " + after;
     }
   }
-
-  /** Copies the lists. */
-  public SettingsUpdate {
-    applied = List.copyOf(applied);
-    warnings = List.copyOf(warnings);
-  }
 }

@@ -101,7 +101,7 @@ public final class TypedText {
         throw new InvalidValueException(entries.size() == 1 ? why : which + why);
       }
     }
-    return values;
+    return List.copyOf(values);
   }
 
   /** Reads {@link #entries} whose keys must differ. An error names a key after {@code prefix}. */

@@ -3,12 +3,9 @@ package io.novakms.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.novakms.model.AddressBlock;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -61,15 +58,25 @@ class KmsConfigTest {
   }
 
   @Test
-  void trustedProxiesCannotBeChangedFromOutside() {
-    List<AddressBlock> proxies = new ArrayList<>(List.of(AddressBlock.parse("10.0.0.0/8")));
-    KmsConfig.Auth auth =
-        new KmsConfig.Auth(
-            SECOND, 1, 1, 1, 1, proxies, false, true, true, List.of(), List.of(), false, false);
+  void loadedListsCannotBeChanged() {
+    String pcr = "1".repeat(96);
+    KmsConfig config =
+        TestConfigs.loadOutside(
+            "KMS_TRUSTED_PROXIES", "10.0.0.0/8",
+            "KMS_OPERATORS", "0x" + "1".repeat(40),
+            "KMS_BACKUP_OPERATORS", "0x" + "2".repeat(40),
+            "KMS_CREATE_ONLY_KEYS", "wallet/",
+            "KMS_METRICS_ALLOW", "10.0.0.0/8");
+    KmsConfig enclave =
+        TestConfigs.load(
+            "IN_ENCLAVE", "true", "KMS_PEER_MEASUREMENTS", String.join(":", pcr, pcr, pcr));
 
-    proxies.add(AddressBlock.parse("0.0.0.0/0"));
-
-    assertThat(auth.trustedProxies()).hasSize(1);
+    assertThat(config.auth().trustedProxies()).hasSize(1).isUnmodifiable();
+    assertThat(config.auth().operators()).hasSize(1).isUnmodifiable();
+    assertThat(config.auth().backupOperators()).hasSize(1).isUnmodifiable();
+    assertThat(config.writes().createOnly()).hasSize(1).isUnmodifiable();
+    assertThat(config.metrics().allowed()).hasSize(1).isUnmodifiable();
+    assertThat(enclave.secret().attestation().images()).hasSize(1).isUnmodifiable();
   }
 
   @Test
