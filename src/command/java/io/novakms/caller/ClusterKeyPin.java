@@ -2,7 +2,6 @@ package io.novakms.caller;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
 import io.novakms.proof.NodeKeyStatement;
@@ -52,10 +51,6 @@ public final class ClusterKeyPin {
   }
 
   private boolean isByPinnedKey(String text, String signature) {
-    try {
-      return new Eip191(CryptoProviders.quickToLoad()).recover(text, signature).equals(clusterKey);
-    } catch (KmsException e) {
-      return false;
-    }
+    return new Eip191(CryptoProviders.quickToLoad()).isSignedBy(clusterKey, text, signature);
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.StrictJson;
+import io.novakms.crypto.Wipe;
 import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -24,7 +25,6 @@ import io.novakms.secret.custody.ShareReceiver;
 import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelope;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -111,12 +111,8 @@ public final class CustodianKey {
   public ObjectNode seal(TeePublicKey node, JsonNode body) {
     byte[] nonce = providers.randomBytes(Aes256Gcm.NONCE_BYTES);
     byte[] text = body.toString().getBytes(StandardCharsets.UTF_8);
-    try {
-      EncryptedPayload sealed = new EncryptedPayload(nonce, envelopes.encrypt(node, nonce, text));
-      return new Envelope(publicKey(), sealed, Envelope.FIELD).toJson();
-    } finally {
-      Arrays.fill(text, (byte) 0);
-    }
+    byte[] sealed = Wipe.after(text, plain -> envelopes.encrypt(node, nonce, plain));
+    return new Envelope(publicKey(), new EncryptedPayload(nonce, sealed), Envelope.FIELD).toJson();
   }
 
   /** Returns {@code offer} with its share sealed for {@code receiver}. */

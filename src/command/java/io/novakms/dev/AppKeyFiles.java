@@ -6,6 +6,7 @@ import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
+import io.novakms.model.Parsing;
 import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -61,12 +62,8 @@ public record AppKeyFiles(Path directory) {
 
   private static <T> T read(Path file, String kind, Function<byte[], T> parser) {
     String hex = TypedText.unquoted(ToolFiles.readKeyText(file));
-    try {
-      return parser.apply(Hex.decode(hex));
-    } catch (IllegalArgumentException e) {
-      // The cause may quote the key.
-      throw new ToolException(file + " must contain " + kind + ", in hex");
-    }
+    return Parsing.attempt(() -> parser.apply(Hex.decode(hex)))
+        .orElseThrow(() -> new ToolException(file + " must contain " + kind + ", in hex"));
   }
 
   private static String line(byte[] key) {

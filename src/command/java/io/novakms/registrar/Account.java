@@ -181,7 +181,7 @@ public final class Account {
     fields.put("max_fee_per_gas", fees.max().toString());
     fields.put("max_priority_fee_per_gas", fees.priority().toString());
     EthereumTransaction transaction = EthereumTransaction.parse(fields);
-    return transaction.signed(key.sign(transaction.signingHash()).bytes());
+    return transaction.signed(key.sign(transaction.input()).bytes());
   }
 
   private KmsException refusal(RpcResponse.Failure failure, Fees fees) {

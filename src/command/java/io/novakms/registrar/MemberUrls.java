@@ -1,6 +1,7 @@
 package io.novakms.registrar;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
@@ -65,10 +66,6 @@ record MemberUrls(Owner owner, OwnedContracts contracts, boolean isForced) {
 
   /** Returns the URL as nodes read it, or nothing if they can't use it. */
   private static Optional<URI> normalized(String url) {
-    try {
-      return Optional.of(Machine.ANY_URL.check(url));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Parsing.attempt(() -> Machine.ANY_URL.check(url));
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.admin;
 
 import io.novakms.admin.AppRestore.Fate;
 import io.novakms.crypto.StoredValues;
+import io.novakms.crypto.Wipe;
 import io.novakms.model.ErasableKeys;
 import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
@@ -136,10 +137,7 @@ record AppCopier(
     }
 
     private boolean isErasure(DataRecord record) {
-      byte[] plaintext = open(record);
-      boolean isErased = ErasableKeys.isErased(plaintext);
-      Arrays.fill(plaintext, (byte) 0);
-      return isErased;
+      return Wipe.after(open(record), ErasableKeys::isErased);
     }
 
     private Fate compare(DataRecord value, DataRecord live) {

@@ -27,7 +27,6 @@ import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFile;
-import io.novakms.tee.TeeIdentity;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -67,7 +66,7 @@ final class NodeBean {
             "Whether an operator drained this node, even if it is also closed for another reason")
         .is(BOOLEAN.of(now -> now.gate().isDrained()));
     bean.attribute("Wallet", "The wallet of this node; null until its TEE reported it")
-        .is(WALLET.maybe(now -> now.identity().map(TeeIdentity::wallet)));
+        .is(WALLET.maybe(NodeSnapshot::wallet));
     bean.attribute("Url", "Where this node listens, as set or as registered")
         .is(STRING.maybe(NodeSnapshot::url));
     bean.attribute("Version", "The version of the build")

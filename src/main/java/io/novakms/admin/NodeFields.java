@@ -37,7 +37,7 @@ import java.util.Optional;
 final class NodeFields {
   private static final Shown<StepReport> STEP =
       new Fields<StepReport>()
-          .with("step", STRING.of(step -> step.step().code()))
+          .with("step", STRING.of(step -> step.step().word()))
           .with("outcome", WORD.of(StepReport::outcome))
           .with("millis", MILLIS.of(StepReport::duration))
           .with("detail", STRING.of(StepReport::detail))

@@ -24,7 +24,6 @@ import io.novakms.safety.LeftoverFiles;
 import io.novakms.safety.ProcessRules;
 import io.novakms.safety.SettingRules;
 import io.novakms.safety.SharedSettings;
-import io.novakms.tee.TeeIdentity;
 import io.novakms.wiring.server.ServerRules;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -158,9 +157,7 @@ final class SafetyCheck {
             && now.replication().catchUp().isCaughtUp()
             && now.journal().rewrite().equals(Optional.of(RewriteState.COMPLETE));
     Optional<SecretHash> secret = now.standing().served().filter(any -> hasAllData);
-    return Stream.concat(
-            now.identity().map(TeeIdentity::wallet).stream(),
-            now.members().peers().stream().map(Peer::wallet))
+    return Stream.concat(now.wallet().stream(), now.members().peers().stream().map(Peer::wallet))
         .flatMap(wallet -> secret.map(hash -> new JournalIdentity(wallet, hash)).stream())
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.novakms.admin;
 
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import java.util.function.Supplier;
 
 /**
@@ -18,10 +19,6 @@ final class UnfitArgument extends KmsException {
    * Returns the result of {@code parser}, or states {@code requirement} if it rejects its input.
    */
   static <T> T unlessParsed(Supplier<T> parser, String requirement) {
-    try {
-      return parser.get();
-    } catch (IllegalArgumentException e) {
-      throw new UnfitArgument(requirement);
-    }
+    return Parsing.attempt(parser).orElseThrow(() -> new UnfitArgument(requirement));
   }
 }

@@ -1,8 +1,7 @@
 package io.novakms.attestation;
 
+import io.novakms.model.Parsing;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +52,8 @@ final class CborReader {
       case Cbor.UNSIGNED -> number(info);
       case Cbor.NEGATIVE -> -1 - number(info);
       case Cbor.BYTES -> string(info);
-      case Cbor.TEXT -> text(string(info));
+      case Cbor.TEXT ->
+          Parsing.utf8(string(info)).orElseThrow(() -> malformed("a text is not UTF-8"));
       case Cbor.ARRAY -> array(info, depth + 1);
       case Cbor.MAP -> map(info, depth + 1);
       default -> throw malformed("it contains a CBOR tag or an unsupported type of value");
@@ -112,14 +112,6 @@ final class CborReader {
     byte[] bytes = new byte[(int) length];
     in.get(bytes);
     return bytes;
-  }
-
-  private static String text(byte[] utf8) throws AttestationException {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
-    } catch (CharacterCodingException e) {
-      throw malformed("a text is not UTF-8");
-    }
   }
 
   /** The number in the head: {@code info} itself where it is small, else the bytes that follow. */

@@ -4,10 +4,8 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Hex;
 import io.novakms.model.HybridPublicKey;
-import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A statement by which an enclave's wallet claims a public key, signed with EIP-191.
@@ -36,7 +34,7 @@ public record EnclaveKey(String text) {
   /** Returns the statement for the hybrid key of the request with this proof and P-384 key. */
   public static EnclaveKey ofHybridHandover(
       String proof, TeePublicKey key, HybridPublicKey hybrid) {
-    String request = Sha256.hexOf(proof.getBytes(StandardCharsets.UTF_8));
+    String request = Sha256.hexOf(proof);
     return new EnclaveKey("NovaKMS:HybridHandoverKey:" + request + ":" + hashes(key, hybrid));
   }
 
@@ -51,10 +49,6 @@ public record EnclaveKey(String text) {
 
   /** Returns whether {@code signature} is well-formed, and was made by {@code wallet}. */
   public boolean isSignedBy(Wallet wallet, String signature, Eip191 signatures) {
-    try {
-      return signatures.recover(text, signature).equals(wallet);
-    } catch (KmsException e) {
-      return false;
-    }
+    return signatures.isSignedBy(wallet, text, signature);
   }
 }

@@ -3,6 +3,7 @@ package io.novakms.attestation;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Measurement;
+import io.novakms.model.Parsing;
 import io.novakms.model.Pcr;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -89,11 +90,7 @@ record NitroPayload(Map<?, ?> fields) {
   }
 
   private Optional<TeePublicKey> publicKey() throws AttestationException {
-    try {
-      return bytes("public_key").map(TeePublicKey::of);
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return bytes("public_key").flatMap(key -> Parsing.attempt(() -> TeePublicKey.of(key)));
   }
 
   private Optional<Wallet> wallet() throws AttestationException {

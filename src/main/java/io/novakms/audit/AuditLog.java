@@ -9,7 +9,6 @@ import io.novakms.grant.Grant;
 import io.novakms.grant.Right;
 import io.novakms.model.Ticker;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -245,8 +244,7 @@ public final class AuditLog {
     ArrayNode rights = line.putArray(plainNames ? "rights" : "rights_sha256");
     for (Right right : grant.rights().all()) {
       boolean isShown = plainNames || right.name().isEmpty();
-      String name =
-          isShown ? right.name() : Sha256.hexOf(right.name().getBytes(StandardCharsets.UTF_8));
+      String name = isShown ? right.name() : Sha256.hexOf(right.name());
       rights.add(new Right(right.kind(), name, right.isPrefix()).text());
     }
     line.put("expires_at", grant.expiresAt().getEpochSecond());
@@ -260,7 +258,7 @@ public final class AuditLog {
   private void name(ObjectNode line, AuditEvent.Target target) {
     String name = target.name();
     if (target.ofApp() && !plainNames) {
-      line.put(target.field() + "_sha256", Sha256.hexOf(name.getBytes(StandardCharsets.UTF_8)));
+      line.put(target.field() + "_sha256", Sha256.hexOf(name));
     } else {
       line.put(target.field(), shortened(name));
     }

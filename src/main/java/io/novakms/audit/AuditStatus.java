@@ -2,7 +2,6 @@ package io.novakms.audit;
 
 import io.novakms.crypto.Sha256;
 import io.novakms.diagnostics.LogOutput;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -24,6 +23,6 @@ public record AuditStatus(
     Optional<Instant> fullSince) {
   /** Returns the public name of a run. With the id itself, an app could imitate its events. */
   public static String hashOfRun(String id) {
-    return Sha256.hexOf(id.getBytes(StandardCharsets.UTF_8));
+    return Sha256.hexOf(id);
   }
 }

@@ -4,7 +4,6 @@ import io.novakms.crypto.Sha256;
 import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -45,7 +44,7 @@ public record Binding(String method, String route, String request, Optional<Gran
    * @param signature the caller's signature exactly as sent; empty for a development identity
    */
   public static Binding of(String method, String route, String signature) {
-    String request = Sha256.hexOf(signature.getBytes(StandardCharsets.UTF_8));
+    String request = Sha256.hexOf(signature);
     return new Binding(method, route, request, Optional.empty());
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.auth;
 
 import io.novakms.model.AddressBlock;
+import io.novakms.model.Parsing;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -98,11 +99,7 @@ public final class ClientAddressResolver {
     if (FRONT.equals(text)) {
       return Optional.of(FRONT_ADDRESS);
     }
-    try {
-      return Optional.of(AddressBlock.parseAddress(withoutPort(text)));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Parsing.attempt(() -> AddressBlock.parseAddress(withoutPort(text)));
   }
 
   private static String withoutPort(String text) {

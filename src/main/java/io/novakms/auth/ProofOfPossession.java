@@ -4,6 +4,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
@@ -194,11 +195,7 @@ public record ProofOfPossession(
   }
 
   private static boolean claims(String wallet, Wallet signer) {
-    try {
-      return Wallet.parse(wallet).equals(signer);
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return Parsing.attempt(() -> Wallet.parse(wallet)).equals(Optional.of(signer));
   }
 
   private static KmsException malformed(String header, String form, Throwable cause) {

@@ -2,6 +2,7 @@ package io.novakms.config;
 
 import static io.novakms.config.InvalidValueException.require;
 
+import io.novakms.model.Parsing;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -56,11 +57,7 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
 
   /** The proxy that {@code text} names; empty where it names none. */
   static Optional<HttpProxy> find(String text) {
-    try {
-      return Optional.of(parse(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Parsing.attempt(() -> parse(text));
   }
 
   private static SensitiveText basic(String userInfo) {

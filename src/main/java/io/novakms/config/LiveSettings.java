@@ -1,6 +1,7 @@
 package io.novakms.config;
 
 import io.novakms.diagnostics.LogLevels;
+import io.novakms.model.Parsing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,11 +160,7 @@ public final class LiveSettings {
 
   /** An invalid value leaves a drain as it was. */
   private static boolean mayDrain(NodeFile file) {
-    try {
-      return drainTextOf(file).anyMatch(TypedText::isOn);
-    } catch (IllegalArgumentException e) {
-      return true;
-    }
+    return Parsing.attempt(() -> drainTextOf(file).anyMatch(TypedText::isOn)).orElse(true);
   }
 
   /** The new values must suit both the next start, and the settings that are running. */

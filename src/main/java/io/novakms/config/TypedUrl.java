@@ -2,6 +2,7 @@ package io.novakms.config;
 
 import static io.novakms.config.InvalidValueException.require;
 
+import io.novakms.model.Parsing;
 import java.net.IDN;
 import java.net.URI;
 import java.util.List;
@@ -94,13 +95,7 @@ public final class TypedUrl {
     if (!parts.matches() || parts.group(1).chars().allMatch(c -> c < 0x80)) {
       return rest.replaceFirst("^/+", "");
     }
-    String host;
-    try {
-      host = IDN.toASCII(parts.group(1));
-    } catch (IllegalArgumentException e) {
-      // Its message repeats the text.
-      host = "";
-    }
+    String host = Parsing.attempt(() -> IDN.toASCII(parts.group(1))).orElse("");
     require(ASCII_HOST.matcher(host).matches(), "its host is neither a name nor an IP address");
     return host + parts.group(2);
   }

@@ -3,6 +3,7 @@ package io.novakms.config;
 import static io.novakms.config.InvalidValueException.require;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Parsing;
 import java.util.Map;
 
 /** Reads a setting that gives some apps a value of their own, such as {@code 7=100MB,9=1MB}. */
@@ -25,10 +26,7 @@ final class ValuesByApp {
 
   private static <T> T part(ValueType<T> type, String text, String expected) {
     String cleaned = type.cleaned(text);
-    try {
-      return type.parse(cleaned);
-    } catch (IllegalArgumentException e) {
-      throw new InvalidValueException("'" + cleaned + "' is not " + expected);
-    }
+    return Parsing.attempt(() -> type.parse(cleaned))
+        .orElseThrow(() -> new InvalidValueException("'" + cleaned + "' is not " + expected));
   }
 }

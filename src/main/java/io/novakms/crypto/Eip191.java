@@ -1,6 +1,7 @@
 package io.novakms.crypto;
 
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
 
@@ -41,6 +42,13 @@ public final class Eip191 {
       throw new KmsException(
           KmsException.Kind.UNAUTHORIZED, "not a signature: 65 bytes r, s, v in hex are needed", e);
     }
+  }
+
+  /** Returns whether {@code signature} of {@code message} is well-formed, and {@code wallet}'s. */
+  public boolean isSignedBy(Wallet wallet, String message, String signature) {
+    return Parsing.attempt(() -> recover(hash(message), WalletSignature.parse(signature)))
+        .filter(signer -> signer.equals(wallet))
+        .isPresent();
   }
 
   /**

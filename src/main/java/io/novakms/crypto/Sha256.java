@@ -1,6 +1,7 @@
 package io.novakms.crypto;
 
 import io.novakms.model.Hex;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /** SHA-256 (FIPS 180-4) of what is public, or too long to be guessed. For use by many threads. */
@@ -24,5 +25,10 @@ public final class Sha256 {
   /** As {@link #of}, as 64 hex digits. */
   public static String hexOf(byte[]... parts) {
     return Hex.encode(of(parts));
+  }
+
+  /** Returns the hash of {@code text} in UTF-8, as 64 hex digits. */
+  public static String hexOf(String text) {
+    return hexOf(text.getBytes(StandardCharsets.UTF_8));
   }
 }

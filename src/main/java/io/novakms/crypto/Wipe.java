@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /** Overwrites the copies of a secret once they have been used. */
-final class Wipe {
+public final class Wipe {
 
   private Wipe() {}
 
   /** Returns what {@code use} makes of {@code secret}, which is then wiped even if that fails. */
-  static <T> T after(byte[] secret, Function<byte[], T> use) {
+  public static <T> T after(byte[] secret, Function<byte[], T> use) {
     try {
       return use.apply(secret);
     } finally {

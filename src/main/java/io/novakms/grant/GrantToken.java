@@ -1,6 +1,5 @@
 package io.novakms.grant;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.crypto.Sha256;
 
@@ -20,7 +19,7 @@ public record GrantToken(String text, String id) {
 
   /** Returns the token with {@code text}. */
   public static GrantToken of(String text) {
-    return new GrantToken(text, Sha256.hexOf(text.getBytes(UTF_8)));
+    return new GrantToken(text, Sha256.hexOf(text));
   }
 
   /** Returns the text that an issuer signs with EIP-191 to complete {@code unsigned}. */

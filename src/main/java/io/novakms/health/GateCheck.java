@@ -67,7 +67,7 @@ public class GateCheck implements HealthCheck {
             .filter(step -> step.outcome() != Outcome.OK)
             .map(
                 step ->
-                    step.outcome().name().toLowerCase(Locale.ROOT) + " at " + step.step().code())
+                    step.outcome().name().toLowerCase(Locale.ROOT) + " at " + step.step().word())
             .findFirst()
             .orElse("succeeded");
     return outcome + ", started " + tick.startedAt().truncatedTo(ChronoUnit.SECONDS);

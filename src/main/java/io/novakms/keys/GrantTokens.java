@@ -13,7 +13,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Base64Url;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
-import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,17 +85,9 @@ final class GrantTokens {
       throw Grants.invalid("is damaged, or was issued in another cluster", e);
     }
     String signed = GrantToken.issuerText(parts.group(1));
-    if (!isSigned(signed, parts.group(4), grant.issuer())) {
+    if (!signatures.isSignedBy(grant.issuer(), signed, parts.group(4))) {
       throw Grants.invalid("lacks its issuer's signature", null);
     }
     return grant;
-  }
-
-  private boolean isSigned(String text, String signature, Wallet issuer) {
-    try {
-      return signatures.recover(text, signature).equals(issuer);
-    } catch (KmsException malformed) {
-      return false;
-    }
   }
 }

@@ -24,7 +24,7 @@ final class TickMeters implements TickListener {
     String help = "Duration of the steps of ticks, by result";
     for (Step step : Step.values()) {
       steps.put(
-          step, meters.timers("tick.step.duration", help, Outcome.class, "step", step.code()));
+          step, meters.timers("tick.step.duration", help, Outcome.class, "step", step.word()));
     }
     this.broken =
         meters.adder(

@@ -5,7 +5,6 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.push.PeerProgress;
-import io.novakms.tee.TeeIdentity;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +31,7 @@ public record MajoritySnapshot(
   /** Counts only registered members that would acknowledge a write now. */
   static MajoritySnapshot ofWriters(NodeSnapshot now) {
     boolean isListed =
-        now.isOperator() || self(now).filter(now.members().unknown()::containsKey).isPresent();
+        now.isOperator() || now.wallet().filter(now.members().unknown()::containsKey).isPresent();
     return of(now, isListed, peer -> now.cluster().participation(peer) == Participation.FULL);
   }
 
@@ -40,7 +39,7 @@ public record MajoritySnapshot(
       NodeSnapshot now, boolean includesSelf, Predicate<PeerSnapshot> counts) {
     ClusterSnapshot cluster = now.cluster();
     Set<Wallet> unreachable = new TreeSet<>(cluster.members().unknown().keySet());
-    self(now).ifPresent(unreachable::remove);
+    now.wallet().ifPresent(unreachable::remove);
     int members = (includesSelf ? 1 : 0) + cluster.peers().size() + unreachable.size();
     Set<Wallet> counted = new HashSet<>();
     for (PeerSnapshot peer : cluster.peers()) {
@@ -52,16 +51,12 @@ public record MajoritySnapshot(
     }
     boolean countsSelf = includesSelf && !now.replication().hasLostData();
     int reachable = counted.size() + (countsSelf ? 1 : 0);
-    self(now).filter(any -> countsSelf).ifPresent(counted::add);
+    now.wallet().filter(any -> countsSelf).ifPresent(counted::add);
     boolean isAvailable =
         now.isOperator()
             && reachable >= new Majority(members).size()
             && now.replication().membership().quorum().isHeldBy(counted);
     return new MajoritySnapshot(members, reachable, isAvailable, unreachable);
-  }
-
-  private static Optional<Wallet> self(NodeSnapshot now) {
-    return now.identity().map(TeeIdentity::wallet);
   }
 
   private static boolean isReached(PeerSnapshot peer, Optional<PeerProgress> push) {

@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.handover.HandoverSnapshot;
 import io.novakms.model.Reason;
+import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.Incarnations;
 import io.novakms.registry.Member;
@@ -117,5 +118,10 @@ public record NodeSnapshot(
   /** How long ago the chain was last read; empty before the first read. */
   public Optional<Duration> chainAge() {
     return members().refreshedAt().map(read -> Duration.between(read, takenAt));
+  }
+
+  /** Returns this node's wallet; empty until its TEE has reported it. */
+  public Optional<Wallet> wallet() {
+    return identity.map(TeeIdentity::wallet);
   }
 }

@@ -279,7 +279,7 @@ public final class NodeTick {
       } catch (TeeException e) {
         ended = failed(step, Reason.TEE_UNREACHABLE, e.getMessage());
       } catch (RuntimeException e) {
-        LOG.log(Level.ERROR, "tick " + number + " failed at step " + step.code(), e);
+        LOG.log(Level.ERROR, "tick " + number + " failed at step " + step.word(), e);
         ended = failed(step, Reason.INTERNAL_ERROR, "internal error; see this node's log");
       }
       steps.add(new StepReport(step, ended.outcome(), ticker.since(begun), ended.detail()));

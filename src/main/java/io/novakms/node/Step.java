@@ -1,9 +1,9 @@
 package io.novakms.node;
 
-import java.util.Locale;
+import io.novakms.model.Word;
 
 /** The steps of a tick, in their order. */
-public enum Step {
+public enum Step implements Word {
   /** Read the chain; find the members. */
   DISCOVER,
   /** Compare the registered key with the TEE's. */
@@ -13,10 +13,5 @@ public enum Step {
   /** Open the gate, with the data at hand. */
   OPEN_GATE,
   /** Push changes to peers. */
-  PUSH;
-
-  /** The name in reports and logs. */
-  public String code() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+  PUSH
 }

@@ -8,7 +8,6 @@ import io.novakms.peer.PeerKind;
 import io.novakms.peer.Service;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
-import io.novakms.tee.TeeIdentity;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +109,7 @@ public final class Verdicts {
         .filter(peer -> peer.countsIn(service))
         .forEach(peer -> counting.add(peer.peer().wallet()));
     if (rules.counts(service)) {
-      now.identity().map(TeeIdentity::wallet).ifPresent(counting::add);
+      now.wallet().ifPresent(counting::add);
     }
     Optional<Refusal> obstacle = rules.obstacle(service);
     if (obstacle.isPresent() || rules.isEnough(service, counting)) {

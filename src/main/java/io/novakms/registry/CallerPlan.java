@@ -6,6 +6,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.AppVersion;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Parsing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AppRegistryContract;
@@ -129,11 +130,8 @@ record CallerPlan(AppRegistryContract apps, Wallet wallet) implements ReadPlan {
   }
 
   private TeePublicKey key(Instance instance) {
-    try {
-      return TeePublicKey.parse(instance.teePublicKey());
-    } catch (IllegalArgumentException e) {
-      throw forbidden("its registered teePubkey is not a P-384 key");
-    }
+    return Parsing.attempt(() -> TeePublicKey.parse(instance.teePublicKey()))
+        .orElseThrow(() -> forbidden("its registered teePubkey is not a P-384 key"));
   }
 
   private void check(boolean condition, String otherwise) {

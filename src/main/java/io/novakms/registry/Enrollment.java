@@ -7,7 +7,6 @@ import io.novakms.registry.rpc.CallResults;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,9 +30,7 @@ public record Enrollment(BigInteger createdAt, Label name, Optional<Label> first
     /** Returns the label of {@code text} and of a {@code measurement} of fixed length. */
     static Label of(String text, String measurement) {
       int[] start = text.codePoints().limit(MAX_SHOWN).toArray();
-      return new Label(
-          new String(start, 0, start.length),
-          Sha256.hexOf((measurement + text).getBytes(StandardCharsets.UTF_8)));
+      return new Label(new String(start, 0, start.length), Sha256.hexOf(measurement + text));
     }
   }
 

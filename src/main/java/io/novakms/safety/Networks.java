@@ -1,6 +1,7 @@
 package io.novakms.safety;
 
 import io.novakms.model.AddressBlock;
+import io.novakms.model.Parsing;
 import java.net.Inet4Address;
 import java.net.URI;
 import java.util.List;
@@ -59,10 +60,7 @@ public final class Networks {
   private static Optional<AddressBlock> address(URI url) {
     // URI has no host for a name with an underscore, which is not an address either.
     String host = Objects.requireNonNullElse(url.getHost(), "").replace("[", "").replace("]", "");
-    try {
-      return Optional.of(AddressBlock.parse(host.equalsIgnoreCase("localhost") ? "::1" : host));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Parsing.attempt(
+        () -> AddressBlock.parse(host.equalsIgnoreCase("localhost") ? "::1" : host));
   }
 }

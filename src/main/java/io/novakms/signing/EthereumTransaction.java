@@ -114,7 +114,7 @@ public final class EthereumTransaction implements Signable {
 
   @Override
   public byte[] input() {
-    return signingHash();
+    return Keccak.hash(unsigned);
   }
 
   public TransactionType type() {
@@ -159,15 +159,10 @@ public final class EthereumTransaction implements Signable {
     return unsigned.length;
   }
 
-  /** The hash that the sender signs: 32 bytes. */
-  public byte[] signingHash() {
-    return Keccak.hash(unsigned);
-  }
-
   /**
    * The transaction as it is sent to a chain.
    *
-   * @param signature r, s and v of {@link #signingHash}, 65 bytes, v 27 or 28
+   * @param signature r, s and v of {@link #input}, 65 bytes, v 27 or 28
    */
   public byte[] signed(byte[] signature) {
     SignatureParts parts = SignatureParts.of(signature);

@@ -5,6 +5,7 @@ import static io.novakms.signing.StrictFields.refused;
 import io.novakms.config.Eip55;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -58,11 +59,8 @@ final class Values {
 
   /** Bytes in hex, with or without {@code 0x}. */
   static byte[] bytes(String path, JsonNode value) {
-    try {
-      return Hex.decode(value.stringValue(null));
-    } catch (IllegalArgumentException e) {
-      throw refused(path, "has to be bytes in hex");
-    }
+    return Parsing.attempt(() -> Hex.decode(value.stringValue(null)))
+        .orElseThrow(() -> refused(path, "has to be bytes in hex"));
   }
 
   /** As {@link #bytes(String, JsonNode)}, where exactly {@code length} bytes are wanted. */

@@ -6,10 +6,9 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.EnvelopeCipher;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -101,20 +100,12 @@ public final class KeystoreTee implements Tee {
     if (!guard.remember(sender, sealed.nonce())) {
       throw KmsException.badRequest("the nonce of the envelope was used before");
     }
-    return text(plaintext);
+    return Parsing.utf8(plaintext)
+        .orElseThrow(() -> KmsException.badRequest("the envelope's content is not UTF-8"));
   }
 
   @Override
   public Optional<CacheCounts> agreements() {
     return Optional.of(envelopes.agreements());
-  }
-
-  private static String text(byte[] utf8) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
-    } catch (CharacterCodingException e) {
-      throw new KmsException(
-          KmsException.Kind.BAD_REQUEST, "the envelope's content is not UTF-8", e);
-    }
   }
 }

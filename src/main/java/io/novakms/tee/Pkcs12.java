@@ -7,6 +7,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.DiskFault;
 import io.novakms.disk.DiskWork;
 import io.novakms.disk.DurableFiles;
+import io.novakms.model.Parsing;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -237,12 +238,9 @@ final class Pkcs12 {
     if (file.length == 0 || file[0] == DER) {
       return file;
     }
-    try {
-      byte[] decoded = Base64.getMimeDecoder().decode(file);
-      return decoded.length > 0 && decoded[0] == DER ? decoded : file;
-    } catch (IllegalArgumentException e) {
-      return file;
-    }
+    return Parsing.attempt(() -> Base64.getMimeDecoder().decode(file))
+        .filter(decoded -> decoded.length > 0 && decoded[0] == DER)
+        .orElse(file);
   }
 
   /** What to tell where the file's content can't be used. */

@@ -2,6 +2,7 @@ package io.novakms.usage;
 
 import io.novakms.keys.KeyMembers;
 import io.novakms.model.AppId;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
@@ -80,12 +81,8 @@ public record UsePoll(
   }
 
   private static Optional<MemberUse> response(CompletableFuture<JsonNode> call) {
-    try {
-      return Optional.ofNullable(call.exceptionally(failure -> null).getNow(null))
-          .map(MemberUse::of);
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Optional.ofNullable(call.exceptionally(failure -> null).getNow(null))
+        .flatMap(json -> Parsing.attempt(() -> MemberUse.of(json)));
   }
 
   private static UseReport report(

@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.SensitiveText;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSharing;
+import io.novakms.crypto.Wipe;
 import io.novakms.model.Hex;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.custody.Custody;
@@ -12,7 +13,6 @@ import io.novakms.secret.custody.ShareKey;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.util.Arrays;
 
 /**
  * The master secret in memory, and its custody. The holder has no producer, so no class outside
@@ -53,10 +53,6 @@ final class HeldSecret {
       return new MasterSecretHolder();
     }
     byte[] seed = settings.seed().map(SensitiveText::reveal).map(Hex::decode).orElseThrow();
-    try {
-      return MasterSecretHolder.seeded(MasterSecret.of(seed));
-    } finally {
-      Arrays.fill(seed, (byte) 0);
-    }
+    return MasterSecretHolder.seeded(Wipe.after(seed, MasterSecret::of));
   }
 }

@@ -169,7 +169,7 @@ class OpenApiTest extends ServedNode {
     assertThat(described)
         .contains(
             words(Reason.values(), Reason::code),
-            words(Step.values(), Step::code),
+            words(Step.values(), Step::word),
             words(SecretStatus.Origin.values(), SecretStatus.Origin::word),
             words(TickReport.Outcome.values(), OpenApiTest::lowerCase),
             words(PeerException.Fault.values(), OpenApiTest::lowerCase));

@@ -45,7 +45,7 @@ class EthereumTransactionTest {
              "data": "0x"}
             """);
 
-    assertThat(Hex.encode(transaction.signingHash()))
+    assertThat(Hex.encode(transaction.input()))
         .isEqualTo("daf5a779ae972f972197303d7b574746c7ef83eadac0f2791ad23db92e4c8e53");
     assertThat(signed(transaction, "46".repeat(32)))
         .isEqualTo(
@@ -205,8 +205,8 @@ class EthereumTransactionTest {
   void nullAndRedundantFieldsChangeNothing(String more) {
     ObjectNode fields = eip1559().setAll(StrictJson.object(more));
 
-    assertThat(EthereumTransaction.parse(fields).signingHash())
-        .isEqualTo(EthereumTransaction.parse(eip1559()).signingHash());
+    assertThat(EthereumTransaction.parse(fields).input())
+        .isEqualTo(EthereumTransaction.parse(eip1559()).input());
   }
 
   @ParameterizedTest
@@ -247,9 +247,9 @@ class EthereumTransactionTest {
   })
   void authorizationGivesItsParityAsYParityOrV(Integer yParity, Integer v, boolean isAccepted) {
     if (isAccepted) {
-      assertThat(EthereumTransaction.parse(authorizing(yParity, v)).signingHash())
-          .isEqualTo(EthereumTransaction.parse(authorizing(1, null)).signingHash())
-          .isNotEqualTo(EthereumTransaction.parse(authorizing(0, null)).signingHash());
+      assertThat(EthereumTransaction.parse(authorizing(yParity, v)).input())
+          .isEqualTo(EthereumTransaction.parse(authorizing(1, null)).input())
+          .isNotEqualTo(EthereumTransaction.parse(authorizing(0, null)).input());
     } else {
       assertRefused(authorizing(yParity, v), "'transaction.authorizationList[0].v'");
     }
@@ -398,6 +398,6 @@ class EthereumTransactionTest {
   }
 
   private static String signed(EthereumTransaction transaction, String key) {
-    return Hex.encode(transaction.signed(Signatures.of(transaction.signingHash(), key)));
+    return Hex.encode(transaction.signed(Signatures.of(transaction.input(), key)));
   }
 }

@@ -65,7 +65,7 @@ class SignedOnChainAnvilTest {
       entry.putArray("storage_keys").add("0x" + "01".repeat(32));
     }
     EthereumTransaction transaction = EthereumTransaction.parse(fields);
-    byte[] raw = transaction.signed(key.sign(transaction.signingHash()));
+    byte[] raw = transaction.signed(key.sign(transaction.input()));
 
     String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).stringValue();
 
@@ -100,7 +100,7 @@ class SignedOnChainAnvilTest {
         .putArray("authorizationList")
         .add(authorization.signed(authority.sign(authorization.input())));
     EthereumTransaction transaction = EthereumTransaction.parse(fields);
-    byte[] raw = transaction.signed(key.sign(transaction.signingHash()));
+    byte[] raw = transaction.signed(key.sign(transaction.input()));
 
     String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).stringValue();
 

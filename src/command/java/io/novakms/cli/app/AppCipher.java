@@ -12,9 +12,9 @@ import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.ClientCiphertexts;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Wipe;
 import io.novakms.policy.Policy;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,12 +37,9 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
     // A native node has only generation 0.
     int latest = nodes.probe().path("latest_generation").asInt(0);
     CiphertextHeader header = new CiphertextHeader(latest, erasable.isPresent(), salt);
-    byte[] key = key(derive(header), erasable);
-    try {
-      return ciphertexts.encrypt(key, name(erasable), header, plaintext, place);
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
+    return Wipe.after(
+        key(derive(header), erasable),
+        key -> ciphertexts.encrypt(key, name(erasable), header, plaintext, place));
   }
 
   /**
@@ -59,16 +56,13 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
       return new HolderCipher(nodes, policy, erasable).decrypt(ciphertext, associatedData);
     }
     CiphertextHeader header = CiphertextHeader.of(ciphertext).orElseThrow();
-    byte[] key =
-        key(
-            fetched.filter(result -> fits(result, header)).orElseGet(() -> derive(header)),
-            erasable);
-    try {
-      return new ClientCiphertexts(CryptoProviders.quickToLoad())
-          .decrypt(key, name(erasable), ciphertext, associatedData.getBytes(UTF_8));
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
+    JsonNode derived =
+        fetched.filter(result -> fits(result, header)).orElseGet(() -> derive(header));
+    ClientCiphertexts ciphertexts = new ClientCiphertexts(CryptoProviders.quickToLoad());
+    return Wipe.after(
+        key(derived, erasable),
+        key ->
+            ciphertexts.decrypt(key, name(erasable), ciphertext, associatedData.getBytes(UTF_8)));
   }
 
   /** Returns the fields of the request for a message's key. */

@@ -4,7 +4,6 @@ import io.novakms.admin.AppRestore;
 import io.novakms.audit.AuditLog;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.SecretName;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,11 +30,11 @@ final class NameFilter {
   NameFilter(String name, List<String> copies) {
     this.name = name;
     this.keys = List.of(name, SecretName.KEY_PREFIX + name);
-    this.pathHash = hash(name);
+    this.pathHash = Sha256.hexOf(name);
     this.copies = copies;
     for (String key : keys) {
-      keyHashes.add(hash(key));
-      copies.forEach(copy -> keyHashes.add(hash(AppRestore.ROOT + copy + "/" + key)));
+      keyHashes.add(Sha256.hexOf(key));
+      copies.forEach(copy -> keyHashes.add(Sha256.hexOf(AppRestore.ROOT + copy + "/" + key)));
     }
   }
 
@@ -74,9 +73,5 @@ final class NameFilter {
 
   private boolean isKeyUnder(String prefix, String logged) {
     return keys.stream().anyMatch(key -> AuditLog.shortened(prefix + key).equals(logged));
-  }
-
-  private static String hash(String text) {
-    return Sha256.hexOf(text.getBytes(StandardCharsets.UTF_8));
   }
 }

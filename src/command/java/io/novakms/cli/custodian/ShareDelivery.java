@@ -5,6 +5,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretShare;
 import io.novakms.custodian.CustodianKey;
+import io.novakms.model.Parsing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
@@ -122,11 +123,8 @@ record ShareDelivery(
   }
 
   private static boolean isRegistered(TeePublicKey key, Member member) {
-    try {
-      return TeePublicKey.parse(member.instance().teePublicKey()).equals(key);
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return Parsing.attempt(() -> TeePublicKey.parse(member.instance().teePublicKey()))
+        .equals(Optional.of(key));
   }
 
   /**

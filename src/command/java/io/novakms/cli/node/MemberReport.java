@@ -9,6 +9,7 @@ import io.novakms.cli.Output;
 import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
@@ -69,11 +70,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns the wallet of the node that answered. */
   Optional<Wallet> answeredBy() {
-    try {
-      return Optional.of(Wallet.parse(status.at("/node/tee_wallet").asString("")));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Parsing.attempt(() -> Wallet.parse(status.at("/node/tee_wallet").asString("")));
   }
 
   /** Returns whether the registered node itself answered. */

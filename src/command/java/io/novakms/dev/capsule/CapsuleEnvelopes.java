@@ -10,9 +10,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Hex;
+import io.novakms.model.Parsing;
 import io.novakms.model.TeePublicKey;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -82,15 +81,9 @@ final class CapsuleEnvelopes {
     if (decrypted.asMap().putIfAbsent(client.hex() + Hex.encode(nonce), true) != null) {
       throw new IllegalArgumentException("this nonce was decrypted before");
     }
-    return object().put("plaintext", decoded(plaintext));
-  }
-
-  private static String decoded(byte[] utf8) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("the plaintext is not UTF-8", e);
-    }
+    return Parsing.utf8(plaintext)
+        .map(text -> object().put("plaintext", text))
+        .orElseThrow(() -> new IllegalArgumentException("the plaintext is not UTF-8"));
   }
 
   private Cipher cipher(int mode, TeePublicKey client, byte[] nonce)

@@ -9,6 +9,7 @@ import static io.novakms.dev.capsule.CapsuleJson.utf8;
 import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.disk.DurableFiles;
 import io.novakms.model.Hex;
+import io.novakms.model.Parsing;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -148,14 +149,10 @@ final class CapsuleStorage {
 
   /** Unlike Java's decoder, the runtime's requires the padding. */
   private static String base64(String value) {
-    try {
-      if (Base64.getEncoder().encodeToString(Base64.getDecoder().decode(value)).equals(value)) {
-        return value;
-      }
-    } catch (IllegalArgumentException e) {
-      // Reported below.
-    }
-    throw new IllegalArgumentException("Invalid base64 value");
+    return Parsing.attempt(() -> Base64.getDecoder().decode(value))
+        .map(Base64.getEncoder()::encodeToString)
+        .filter(value::equals)
+        .orElseThrow(() -> new IllegalArgumentException("Invalid base64 value"));
   }
 
   private Path file(String key) {

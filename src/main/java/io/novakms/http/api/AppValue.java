@@ -2,12 +2,11 @@ package io.novakms.http.api;
 
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
+import io.novakms.crypto.Wipe;
 import io.novakms.http.guard.AppRequest;
 import io.novakms.http.guard.Work.Unit;
 import io.novakms.store.DataRecord;
-import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * A value as its app sees it.
@@ -33,21 +32,13 @@ record AppValue(byte[] plain, long updatedAtMs, String version) {
 
   /** Returns whether a secret's {@code record} has a policy. It keeps no copy of the value. */
   static boolean isSecretWithPolicy(AppRequest request, DataRecord record, StoredValues values) {
-    return inspect(plain(request, record, values), CiphertextHeader::isSecretWithPolicy);
+    return Wipe.after(plain(request, record, values), CiphertextHeader::isSecretWithPolicy);
   }
 
   /** Returns the header of a secret's {@code record}; empty if the secret has no policy. */
   static Optional<CiphertextHeader> policyHeader(
       AppRequest request, DataRecord record, StoredValues values) {
-    return inspect(plain(request, record, values), CiphertextHeader::of);
-  }
-
-  private static <T> T inspect(byte[] plain, Function<byte[], T> question) {
-    try {
-      return question.apply(plain);
-    } finally {
-      Arrays.fill(plain, (byte) 0);
-    }
+    return Wipe.after(plain(request, record, values), CiphertextHeader::of);
   }
 
   private static byte[] plain(AppRequest request, DataRecord record, StoredValues values) {

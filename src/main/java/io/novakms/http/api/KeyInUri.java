@@ -2,14 +2,12 @@ package io.novakms.http.api;
 
 import static io.novakms.model.KmsException.badRequest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URLDecoder;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -141,11 +139,7 @@ record KeyInUri(String contextPath, String path, String query) {
     String escaped = form ? text : text.replace("+", "%2B");
     // As Latin-1 first, because URLDecoder would replace invalid UTF-8 instead of refusing it.
     byte[] octets = URLDecoder.decode(escaped, ISO_8859_1).getBytes(ISO_8859_1);
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(octets)).toString();
-    } catch (CharacterCodingException e) {
-      throw malformed();
-    }
+    return Parsing.utf8(octets).orElseThrow(KeyInUri::malformed);
   }
 
   private static KmsException ambiguous() {

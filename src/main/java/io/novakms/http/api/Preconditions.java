@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.crypto.Sha256;
 import io.novakms.http.message.Fields;
@@ -61,7 +60,7 @@ record Preconditions(
    * repeating another caller's id, a holder could otherwise test guesses of that write's value.
    */
   Preconditions ofHolder(String grant) {
-    UnaryOperator<String> own = text -> Sha256.hexOf((grant + " " + text).getBytes(UTF_8));
+    UnaryOperator<String> own = text -> Sha256.hexOf(grant + " " + text);
     return new Preconditions(
         isAbsent,
         version,

@@ -21,7 +21,6 @@ import io.novakms.secret.SecretStanding;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.rotation.Candidate;
 import io.novakms.store.StoreTotals;
-import io.novakms.tee.TeeIdentity;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -64,7 +63,7 @@ public final class StatusResponse {
   private static Facts node(NodeSnapshot now) {
     GateSnapshot gate = now.gate();
     return new Facts()
-        .with("tee_wallet", now.identity().map(TeeIdentity::wallet))
+        .with("tee_wallet", now.wallet())
         .with("tee_pubkey", now.identity().map(known -> known.publicKey().hex()))
         .with("node_url", now.url())
         .with("is_operator", now.isOperator())
@@ -216,7 +215,7 @@ public final class StatusResponse {
 
   private static Facts step(TickReport.StepReport step) {
     return new Facts()
-        .with("step", step.step().code())
+        .with("step", step.step().word())
         .with("outcome", step.outcome())
         .with("duration_ms", step.duration())
         .with("detail", step.detail());

@@ -17,7 +17,6 @@ import io.novakms.peer.Probe;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.sync.push.PeerProgress;
-import io.novakms.tee.TeeIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -89,7 +88,7 @@ public final class ConsoleCluster {
 
   private static Facts self(NodeSnapshot now, List<Integer> sees) {
     return new Facts()
-        .with("wallet", now.identity().map(TeeIdentity::wallet))
+        .with("wallet", now.wallet())
         .with("url", now.url().map(DisplayText::text))
         .with("self", true)
         .with("state", now.gate().isOpen() ? "open" : "closed")

@@ -25,7 +25,6 @@ import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.signing.Signable.Kind;
 import io.novakms.store.StoreTotals;
-import io.novakms.tee.TeeIdentity;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -64,7 +63,7 @@ final class ConsoleResponse {
 
   private static Facts node(NodeSnapshot now, boolean inEnclave) {
     return new Facts()
-        .with("tee_wallet", now.identity().map(TeeIdentity::wallet))
+        .with("tee_wallet", now.wallet())
         .with("url", now.url().map(DisplayText::text))
         .with("version", BuildVersion.VERSION)
         .with("boot_epoch", now.bootEpoch())
@@ -101,7 +100,7 @@ final class ConsoleResponse {
         .with("number", tick.number())
         .with("started_at", tick.startedAt())
         .with("duration_ms", tick.duration())
-        .with("step", last.map(step -> step.step().code()))
+        .with("step", last.map(step -> step.step().word()))
         .with("outcome", last.map(StepReport::outcome))
         .with("detail", failed.map(step -> DisplayText.cause(step.detail())));
   }

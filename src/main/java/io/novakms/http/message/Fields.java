@@ -4,6 +4,7 @@ import static io.novakms.model.KmsException.badRequest;
 
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Parsing;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.KeyText;
 import java.nio.charset.StandardCharsets;
@@ -180,11 +181,8 @@ public final class Fields {
     if (length > most) {
       throw new KmsException(Kind.TOO_LARGE, "'" + name + "' is over " + setting + ", " + most);
     }
-    try {
-      return Base64.getDecoder().decode(base64);
-    } catch (IllegalArgumentException e) {
-      throw notBase64(name);
-    }
+    return Parsing.attempt(() -> Base64.getDecoder().decode(base64))
+        .orElseThrow(() -> notBase64(name));
   }
 
   private static KmsException notBase64(String name) {

@@ -1,6 +1,7 @@
 package io.novakms.registry.rpc;
 
 import io.novakms.model.Hex;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -31,11 +32,8 @@ public final class AbiReader {
 
   /** A reader of the values that a function returned: {@code 0x} and hex. */
   public static AbiReader of(String hex) {
-    try {
-      return new AbiReader(Hex.decode(hex), 0);
-    } catch (IllegalArgumentException e) {
-      throw UnreadableException.unanswered("it is not hex");
-    }
+    return Parsing.attempt(() -> new AbiReader(Hex.decode(hex), 0))
+        .orElseThrow(() -> UnreadableException.unanswered("it is not hex"));
   }
 
   /** The struct or array that {@code field} points at. */
