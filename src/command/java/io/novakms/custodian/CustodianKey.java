@@ -65,8 +65,7 @@ public final class CustodianKey {
     return file.entryOf(publicKey())
         .orElseThrow(
             () ->
-                new KmsException(
-                    Kind.FORBIDDEN, "the custody file has no share that is sealed to this key"));
+                KmsException.forbidden("the custody file has no share that is sealed to this key"));
   }
 
   /**

@@ -1,10 +1,11 @@
 package io.novakms.registrar;
 
+import static io.novakms.model.KmsException.forbidden;
+
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
@@ -140,7 +141,7 @@ public final class Account {
     Receipt receipt = await(hash, patience);
     minNonce = nonce.add(BigInteger.ONE);
     if (!hasSucceeded(receipt)) {
-      throw refused("transaction " + hash + " was mined, and failed: nothing has changed");
+      throw forbidden("transaction " + hash + " was mined, and failed: nothing has changed");
     }
     return receipt;
   }
@@ -194,14 +195,15 @@ public final class Account {
     }
     if (outcome == SubmitOutcome.REFUSED) {
       String cause = GasLimit.explain(failure).orElseGet(failure::describe);
-      return refused(rpc.name() + " refused the transaction: " + cause);
+      return forbidden(rpc.name() + " refused the transaction: " + cause);
     }
     if (outcome == SubmitOutcome.NONCE_USED || SubmitOutcome.isReplacement(failure)) {
-      return refused("another transaction of this account is pending: try again after it is mined");
+      return forbidden(
+          "another transaction of this account is pending: try again after it is mined");
     }
     String offer = gwei(fees.max()) + " gwei per gas, including a tip of " + gwei(fees.priority());
     String limits = gwei(Fees.CAP.max()) + " and " + gwei(Fees.CAP.priority());
-    return refused(
+    return forbidden(
         ("%s refused the transaction because its fees are too low. It offered %s gwei, and the"
                 + " limits are %s. Try again later, or with another provider")
             .formatted(rpc.name(), offer, limits));
@@ -223,7 +225,7 @@ public final class Account {
       throw new ChainException(rpc.name() + " still does not show the previous transaction");
     }
     if (isExclusive && !nonce.equals(minNonce)) {
-      throw refused("another transaction of this account was mined after the plan was made");
+      throw forbidden("another transaction of this account was mined after the plan was made");
     }
     return nonce;
   }
@@ -240,11 +242,11 @@ public final class Account {
         throw unpayable();
       }
       if (failure.isRevert()) {
-        throw refused("the contract refuses: " + RevertReason.of(failure));
+        throw forbidden("the contract refuses: " + RevertReason.of(failure));
       }
       Optional<String> limit = GasLimit.explain(failure);
       if (limit.isPresent()) {
-        throw refused(limit.get());
+        throw forbidden(limit.get());
       }
     }
     return GasLimit.withinBlock(rpc.quantity(answer), chain);
@@ -270,7 +272,7 @@ public final class Account {
       }
       chain.pause();
     }
-    throw refused(
+    throw forbidden(
         "transaction %s was sent, and is not mined after %s s: look for it before you try again"
             .formatted(hash, patience.toSeconds()));
   }
@@ -291,11 +293,7 @@ public final class Account {
   }
 
   private KmsException unpayable() {
-    return refused(
+    return forbidden(
         wallet() + " can't pay for it: it has " + Ether.of(balance()) + ". Nothing was sent");
-  }
-
-  private static KmsException refused(String why) {
-    return new KmsException(Kind.FORBIDDEN, why);
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.auth;
 import io.novakms.crypto.Sha256;
 import io.novakms.grant.GrantToken;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -135,8 +134,7 @@ public record Binding(String method, String route, String request, Optional<Gran
     // The distance of two longs may exceed a long.
     long most = within.toMillis();
     if (at.longValue(0) < nowMs - most || at.longValue(0) > nowMs + most) {
-      throw new KmsException(
-          Kind.UNAUTHORIZED,
+      throw KmsException.unauthorized(
           "'bound.at_ms' is over "
               + within.toSeconds()
               + " s from this node's clock, which shows "
@@ -153,8 +151,8 @@ public record Binding(String method, String route, String request, Optional<Gran
       throw malformed("must have '" + name + "' as a string");
     }
     if (!reported.stringValue(null).equals(expected)) {
-      throw new KmsException(
-          Kind.UNAUTHORIZED, "the envelope was sealed for another request: 'bound." + name + "'");
+      throw KmsException.unauthorized(
+          "the envelope was sealed for another request: 'bound." + name + "'");
     }
   }
 

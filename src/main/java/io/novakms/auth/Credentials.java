@@ -45,8 +45,7 @@ public record Credentials(
   private static String required(String name, UnaryOperator<String> header) {
     String value = header.apply(name);
     if (value == null || value.isEmpty()) {
-      throw new KmsException(
-          KmsException.Kind.UNAUTHORIZED,
+      throw KmsException.unauthorized(
           "the header " + name + " is missing: sign a nonce from GET /nonce");
     }
     return value;

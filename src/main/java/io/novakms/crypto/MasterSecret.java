@@ -189,8 +189,7 @@ public final class MasterSecret implements Destroyable {
   /** Throws what {@link #copy} throws, without a copy. */
   void requireIntact() {
     if (destroyed) {
-      throw new KmsException(
-          KmsException.Kind.UNAVAILABLE, "this node has just given up its secret; try again");
+      throw KmsException.unavailable("this node has just given up its secret; try again");
     }
   }
 

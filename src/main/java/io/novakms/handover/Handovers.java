@@ -262,7 +262,7 @@ public final class Handovers {
     }
     return Optional.of(
         finding.verdict() == Verdict.UNKNOWN
-            ? new KmsException(Kind.UNAVAILABLE, finding.detail())
+            ? KmsException.unavailable(finding.detail())
             : new KmsException(Kind.FORBIDDEN, REQUIRED, finding.text()));
   }
 

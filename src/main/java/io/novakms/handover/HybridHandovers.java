@@ -78,8 +78,8 @@ public final class HybridHandovers {
       EnclaveKey statement =
           EnclaveKey.ofHybridHandover(request.signature(), request.key(), offer.get().key());
       if (!statement.isSignedBy(request.wallet(), offer.get().signature(), signatures)) {
-        throw new KmsException(
-            Kind.FORBIDDEN, "'hybrid_signature' is not the caller's signature for this request");
+        throw KmsException.forbidden(
+            "'hybrid_signature' is not the caller's signature for this request");
       }
     } else if (isRequired) {
       String message =

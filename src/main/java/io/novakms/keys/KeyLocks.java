@@ -291,8 +291,7 @@ public final class KeyLocks {
 
   private static Predicate<Lock> liftable(Manager manager, Lifting lifting) {
     if (lifting.others() && !manager.liftsAny()) {
-      throw new KmsException(
-          Kind.FORBIDDEN,
+      throw KmsException.forbidden(
           "only the app's owner or an operator can lift the locks of other wallets. Nothing was"
               + " changed");
     }

@@ -7,7 +7,6 @@ import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.peer.AmendingTransport;
 import io.novakms.peer.Peer;
@@ -81,12 +80,12 @@ public final class LockFence extends AmendingTransport {
   private void requireNoLock(SyncRequest request, Predicate<VerifiedSecret> awaitsRecords) {
     if (hasLocks(request.secret())) {
       refused.add(request.caller());
-      throw new KmsException(Kind.FORBIDDEN, "this member is refused, because " + WHY);
+      throw KmsException.forbidden("this member is refused, because " + WHY);
     }
     if (type(request.inner()).equals(MasterSecretRequest.TYPE)
         && awaitsRecords.test(request.secret())) {
-      throw new KmsException(
-          Kind.UNAVAILABLE, "this node is still loading its data: ask another member, or again");
+      throw KmsException.unavailable(
+          "this node is still loading its data: ask another member, or again");
     }
   }
 

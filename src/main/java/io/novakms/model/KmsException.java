@@ -77,6 +77,21 @@ public class KmsException extends RuntimeException {
     return new KmsException(Kind.BAD_REQUEST, message);
   }
 
+  /** Returns the refusal of a caller that has not proven who it is. */
+  public static KmsException unauthorized(String message) {
+    return new KmsException(Kind.UNAUTHORIZED, message);
+  }
+
+  /** Returns the refusal of a known caller that lacks the permission. */
+  public static KmsException forbidden(String message) {
+    return new KmsException(Kind.FORBIDDEN, message);
+  }
+
+  /** Returns the failure of a request that may succeed later, or at another node. */
+  public static KmsException unavailable(String message) {
+    return new KmsException(Kind.UNAVAILABLE, message);
+  }
+
   /** Returns the result of {@code parser}. If that rejects its input, the request is malformed. */
   public static <T> T parse(Supplier<T> parser, String message) {
     try {

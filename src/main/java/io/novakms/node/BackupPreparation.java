@@ -122,8 +122,7 @@ public final class BackupPreparation {
     RecordsUnderSecret records = local.store().under(secret.hash());
     Instant begunAt = local.store().clock().instant();
     if (!isBusy.compareAndSet(false, true)) {
-      throw new KmsException(
-          KmsException.Kind.UNAVAILABLE, "another backup is under way: wait for it");
+      throw KmsException.unavailable("another backup is under way: wait for it");
     }
     try {
       return new BackupSource(secret.secret(), records, begunAt, new Attempt(secret).missing());

@@ -2,7 +2,6 @@ package io.novakms.node;
 
 import io.novakms.debt.StoreTrust;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -197,7 +196,7 @@ final class ClusterSalvage {
   private void await(BooleanSupplier step, LongSupplier advance, String otherwise) {
     if (!patience.repeat(step, advance)) {
       String next = ". 'nova-kms node status' shows the progress there. Repeat this command";
-      throw new KmsException(Kind.UNAVAILABLE, otherwise + next);
+      throw KmsException.unavailable(otherwise + next);
     }
   }
 }

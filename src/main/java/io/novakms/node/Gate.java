@@ -470,8 +470,7 @@ public final class Gate {
   }
 
   private static KmsException notServing(Reason reason) {
-    return new KmsException(
-        KmsException.Kind.UNAVAILABLE, "this node is not serving: " + reason.code());
+    return KmsException.unavailable("this node is not serving: " + reason.code());
   }
 
   /** A grace period can begin before a tick has failed, and is then logged again with its cause. */

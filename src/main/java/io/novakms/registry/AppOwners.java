@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import io.novakms.cache.Caches;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Permits;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
@@ -73,14 +72,14 @@ public final class AppOwners {
       cache.put(app, reading);
     }
     if (reading.app().isEmpty()) {
-      throw new KmsException(Kind.FORBIDDEN, "the registry has no active app with the id " + app);
+      throw KmsException.forbidden("the registry has no active app with the id " + app);
     }
     return reading.app().get();
   }
 
   private Reading read(AppId app) {
     if (!readings.tryAcquire(MAX_WAIT_FOR_TURN)) {
-      throw new KmsException(Kind.UNAVAILABLE, "too many apps are being looked up. Try again");
+      throw KmsException.unavailable("too many apps are being looked up. Try again");
     }
     try {
       long start = ticker.nanos();

@@ -5,7 +5,6 @@ import static io.novakms.registry.rpc.UnreadableException.ifReadable;
 import io.novakms.model.AppId;
 import io.novakms.model.AppVersion;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Parsing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -141,12 +140,11 @@ record CallerPlan(AppRegistryContract apps, Wallet wallet) implements ReadPlan {
   }
 
   private KmsException unknown() {
-    return new KmsException(
-        Kind.UNAUTHORIZED, "wallet " + wallet + " is not registered in NovaAppRegistry");
+    return KmsException.unauthorized("wallet " + wallet + " is not registered in NovaAppRegistry");
   }
 
   private KmsException forbidden(String why) {
-    return new KmsException(
-        Kind.FORBIDDEN, "wallet " + wallet + " may not call: " + why + " in NovaAppRegistry");
+    return KmsException.forbidden(
+        "wallet " + wallet + " may not call: " + why + " in NovaAppRegistry");
   }
 }

@@ -1,7 +1,6 @@
 package io.novakms.registry;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.registry.CallerPlan.Subject;
 import io.novakms.registry.rpc.ChainBlock;
@@ -86,8 +85,7 @@ final class RemovalCheck {
           fact + ", and this node's provider does not show that block. " + remedy);
     }
     log.judged(wallet, Optional.of(removal));
-    return new KmsException(
-        Kind.FORBIDDEN, fact + ", and the chain has since lost that block. " + remedy);
+    return KmsException.forbidden(fact + ", and the chain has since lost that block. " + remedy);
   }
 
   /** A chain that is shorter and yet has a later block was restored. It does not merely lag. */

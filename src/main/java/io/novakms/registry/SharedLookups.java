@@ -98,7 +98,7 @@ final class SharedLookups {
 
   /** Returns the failure of a call for which there is no room. */
   static KmsException crowded() {
-    return new KmsException(Kind.UNAVAILABLE, "too many other wallets are being looked up");
+    return KmsException.unavailable("too many other wallets are being looked up");
   }
 
   /** Returns the unfinished look-up of {@code wallet}, or else queues one. Never waits. */

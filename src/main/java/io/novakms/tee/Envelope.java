@@ -58,8 +58,7 @@ public record Envelope(TeePublicKey sender, EncryptedPayload sealed, String fiel
         json,
         hex -> {
           if (!TeePublicKey.parse(hex, expected).equals(expected)) {
-            throw new KmsException(
-                KmsException.Kind.FORBIDDEN,
+            throw KmsException.forbidden(
                 "sender_tee_pubkey is not the key that the registry has for the caller");
           }
           return expected;

@@ -105,7 +105,6 @@ public final class Envelopes {
   }
 
   private static KmsException replayed() {
-    return new KmsException(
-        KmsException.Kind.UNAUTHORIZED, "this envelope was used before: each needs a fresh nonce");
+    return KmsException.unauthorized("this envelope was used before: each needs a fresh nonce");
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.usage;
 import io.novakms.keys.KeyRecords;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncHandler;
@@ -27,7 +26,7 @@ public record OwnUse(
     Optional<AppId> app = Optional.ofNullable(request.inner().get("app_id")).map(OwnUse::app);
     ObjectNode response =
         read(request.secret(), app)
-            .orElseThrow(() -> new KmsException(Kind.UNAVAILABLE, "this node has not caught up"))
+            .orElseThrow(() -> KmsException.unavailable("this node has not caught up"))
             .toJson();
     request.resources().accept(response.toString().length());
     return response;

@@ -167,8 +167,7 @@ final class CapsuleKms {
     }
     throw reported != null
         ? reported
-        : new KmsException(
-            KmsException.Kind.UNAVAILABLE, "registry discovery returned no ACTIVE KMS nodes");
+        : KmsException.unavailable("registry discovery returned no ACTIVE KMS nodes");
   }
 
   private static String describe(CallException failure) {

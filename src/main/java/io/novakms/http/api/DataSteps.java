@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import io.novakms.http.guard.AppRequest;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Ticker;
 import io.novakms.sync.MemberWait;
 import io.novakms.sync.claim.ConditionalWrites;
@@ -172,8 +171,7 @@ record DataSteps(
   }
 
   private static DataStep notStarted() {
-    throw new KmsException(
-        Kind.UNAVAILABLE,
+    throw KmsException.unavailable(
         "the batch ran out of time before this operation started, and nothing was changed: send"
             + " the operation again");
   }

@@ -1,7 +1,6 @@
 package io.novakms.http.api;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.node.Gate;
 import io.novakms.node.NodeObserver;
 import io.novakms.wiring.server.ServerSupport;
@@ -49,24 +48,22 @@ public class HealthResource {
   public HealthResponse health() {
     gate.serving();
     if (node.leavesWritesToOthers()) {
-      throw notReady(
+      throw KmsException.unavailable(
           "this node serves reads but cannot take writes, while other members can: check its journal");
     }
     if (node.vitals().audit().get().refusesApps()) {
-      throw notReady("this node refuses apps, because it cannot write its audit log");
+      throw KmsException.unavailable(
+          "this node refuses apps, because it cannot write its audit log");
     }
     Optional<String> certificate = node.certificates().problem();
     if (certificate.isPresent()) {
-      throw notReady("clients reject this node's TLS certificate: " + certificate.get());
+      throw KmsException.unavailable(
+          "clients reject this node's TLS certificate: " + certificate.get());
     }
     if (server.missingMethod().isPresent()) {
-      throw notReady(
+      throw KmsException.unavailable(
           "this node does not support its server's version (unsupported_server): see its log");
     }
     return new HealthResponse("UP");
-  }
-
-  private static KmsException notReady(String why) {
-    return new KmsException(Kind.UNAVAILABLE, why);
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.proof.NodeKeyStatement;
@@ -57,8 +56,8 @@ public class IdentityResource {
     }
     NodeSnapshot now = observer.snapshot();
     if (now.isOperator()) {
-      throw new KmsException(
-          Kind.FORBIDDEN, "this node is registered: the registry has its wallet and teePubkey");
+      throw KmsException.forbidden(
+          "this node is registered: the registry has its wallet and teePubkey");
     }
     String signature =
         afterBlock == null
@@ -75,8 +74,7 @@ public class IdentityResource {
     }
     long number = Long.parseLong(block);
     if (now.members().block().filter(read -> read.number() > number).isEmpty()) {
-      throw new KmsException(
-          Kind.FORBIDDEN, "this node has not read the registry after block " + number);
+      throw KmsException.forbidden("this node has not read the registry after block " + number);
     }
     return number;
   }

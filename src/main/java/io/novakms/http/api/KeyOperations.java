@@ -18,7 +18,6 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Attempt;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Charge;
 import io.novakms.policy.Policy;
@@ -288,7 +287,7 @@ public class KeyOperations {
   }
 
   private static KmsException unknownVersion() {
-    return new KmsException(Kind.UNAVAILABLE, "the caller's version is not known to this node");
+    return KmsException.unavailable("the caller's version is not known to this node");
   }
 
   private static void requireSender(Wallet from, SigningKey key) {

@@ -45,8 +45,7 @@ enum AcceptedForms {
 
   private static Optional<ChannelRoute> required(Optional<ChannelRoute> route, String query) {
     if (route.isEmpty()) {
-      throw new KmsException(
-          KmsException.Kind.UNAUTHORIZED,
+      throw KmsException.unauthorized(
           "the query of this route must be exactly ?"
               + query
               + " (protocol, section 22). Check that no proxy changes it");

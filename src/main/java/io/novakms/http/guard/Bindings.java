@@ -73,8 +73,7 @@ public class Bindings {
             && bound.path("at_ms").isIntegralNumber()
             && bound.path("at_ms").canConvertToLong();
     if (!isComplete || !proof.wallet().address().equals(bound.path("signer").stringValue(null))) {
-      throw new KmsException(
-          KmsException.Kind.UNAUTHORIZED,
+      throw KmsException.unauthorized(
           "the envelope must contain 'bound' with 'method', 'route', 'at_ms' and 'signer', and"
               + " 'signer' must be the signing wallet in lower case");
     }

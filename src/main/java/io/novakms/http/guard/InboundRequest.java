@@ -49,12 +49,11 @@ public final class InboundRequest {
   Optional<String> header(String name) {
     List<String> values = Collections.list(request.getHeaders(name));
     if (values.size() > 1) {
-      throw new KmsException(
-          Kind.UNAUTHORIZED, "the header " + name + " must not occur more than once");
+      throw KmsException.unauthorized("the header " + name + " must not occur more than once");
     }
     int maxChars = name.equals(GrantToken.HEADER) ? GrantToken.MAX_CHARS : MAX_HEADER_CHARS;
     if (!values.isEmpty() && values.get(0).length() > maxChars) {
-      throw new KmsException(Kind.UNAUTHORIZED, "the header " + name + " is too long");
+      throw KmsException.unauthorized("the header " + name + " is too long");
     }
     return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
   }
@@ -146,8 +145,7 @@ public final class InboundRequest {
   ObjectNode json(byte[] body, Proof proof) {
     if (!proof.channelRoute().map(route -> route.names(body)).orElse(true)) {
       // Not 400, which clients take as final: the damage may be on the way to this node only.
-      throw new KmsException(
-          Kind.UNAUTHORIZED,
+      throw KmsException.unauthorized(
           "the body does not match 'digest', so a proxy may have changed it. Make the proxy pass"
               + " bodies unchanged, or set NOVA_KMS_CLIENT_POST_QUANTUM=off in the client");
     }

@@ -19,7 +19,6 @@ import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.http.message.Errors;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Permits;
 import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
@@ -267,12 +266,10 @@ public class PersonGuard {
       return;
     }
     if (operators.isEmpty() && backupOperators.isEmpty()) {
-      throw new KmsException(
-          Kind.FORBIDDEN,
+      throw KmsException.forbidden(
           "the /admin routes are disabled on this node: set KMS_OPERATORS to enable them");
     }
-    throw new KmsException(
-        Kind.FORBIDDEN,
+    throw KmsException.forbidden(
         ("the request is signed by " + wallet + ", which is not in KMS_OPERATORS")
             + (isBackupOperator
                 ? ". A wallet in KMS_BACKUP_OPERATORS can only read the status and download backups"

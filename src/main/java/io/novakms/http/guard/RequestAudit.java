@@ -162,8 +162,7 @@ public final class RequestAudit {
    */
   void requireWritable() {
     if (log.refusesApps()) {
-      throw new KmsException(
-          KmsException.Kind.UNAVAILABLE,
+      throw KmsException.unavailable(
           "this node cannot write its audit log, so the request was not executed: try another node");
     }
   }
@@ -176,8 +175,7 @@ public final class RequestAudit {
    */
   void requireWritten() {
     if (log.isRequired() && !write()) {
-      throw new KmsException(
-          KmsException.Kind.UNAVAILABLE,
+      throw KmsException.unavailable(
           "this node could not write its audit log, so the result is withheld, and a write may have"
               + " taken effect: try another node");
     }

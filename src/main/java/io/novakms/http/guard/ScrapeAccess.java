@@ -4,7 +4,6 @@ import io.novakms.auth.ClientAddressResolver;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.SensitiveText;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
 import java.util.List;
@@ -32,10 +31,9 @@ public record ScrapeAccess(KmsConfig.Metrics settings, ClientAddressResolver cli
       return;
     }
     throw settings.token().isPresent()
-        ? new KmsException(
-            Kind.UNAUTHORIZED, "reading the metrics requires KMS_METRICS_TOKEN as a bearer token")
-        : new KmsException(
-            Kind.FORBIDDEN,
+        ? KmsException.unauthorized(
+            "reading the metrics requires KMS_METRICS_TOKEN as a bearer token")
+        : KmsException.forbidden(
             "this address may not read the metrics: add it to KMS_METRICS_ALLOW, or set a token");
   }
 

@@ -5,7 +5,6 @@ import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppCaller;
@@ -56,7 +55,7 @@ public final class OwnCaller {
   /** This one, as a registry that knows no other would give it. */
   AppCaller find(Wallet wallet) {
     if (!wallet.equals(caller.wallet())) {
-      throw new KmsException(Kind.UNAUTHORIZED, "this node did not send it");
+      throw KmsException.unauthorized("this node did not send it");
     }
     return caller;
   }

@@ -5,7 +5,6 @@ import io.novakms.keys.KeyRecords;
 import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Removal;
 import io.novakms.registry.RemovalLog;
@@ -250,8 +249,7 @@ public final class Removals implements RemovalLog {
   private VerifiedSecret secret() {
     return node.secret()
         .get()
-        .orElseThrow(
-            () -> new KmsException(Kind.UNAVAILABLE, "this node has not read its records yet"));
+        .orElseThrow(() -> KmsException.unavailable("this node has not read its records yet"));
   }
 
   private static RemovalList decoded(Optional<byte[]> value) {

@@ -91,7 +91,6 @@ final class CurrentFile {
       throw new KmsException(Kind.NOT_FOUND, "this node has no custodians (KMS_CUSTODIANS)");
     }
     return find()
-        .orElseThrow(
-            () -> new KmsException(Kind.UNAVAILABLE, "there is no custody file yet: " + whyNone));
+        .orElseThrow(() -> KmsException.unavailable("there is no custody file yet: " + whyNone));
   }
 }

@@ -226,9 +226,7 @@ public final class Custody implements SecretListener {
         .filter(custodian -> custodian.publicKey().equals(key))
         .findFirst()
         .orElseThrow(
-            () ->
-                new KmsException(
-                    Kind.FORBIDDEN, "this key is not among the KMS_CUSTODIANS of this node"));
+            () -> KmsException.forbidden("this key is not among the KMS_CUSTODIANS of this node"));
   }
 
   /**

@@ -117,9 +117,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
     CustodyEntry entry =
         file.entryOf(giver)
             .orElseThrow(
-                () ->
-                    new KmsException(
-                        Kind.FORBIDDEN, "the custody file has no share for this custodian"));
+                () -> KmsException.forbidden("the custody file has no share for this custodian"));
     if (!entry.isOf(share)) {
       throw new KmsException(
           Kind.BAD_REQUEST,

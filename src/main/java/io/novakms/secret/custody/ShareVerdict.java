@@ -1,7 +1,6 @@
 package io.novakms.secret.custody;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Word;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -50,8 +49,7 @@ public record ShareVerdict(Result result, String custodian, int given, int neede
   public static ShareVerdict parse(JsonNode json) {
     Result result =
         Word.find(Result.values(), json.path("result").stringValue(null))
-            .orElseThrow(
-                () -> new KmsException(Kind.UNAVAILABLE, "the node's answer can't be understood"));
+            .orElseThrow(() -> KmsException.unavailable("the node's answer can't be understood"));
     String custodian = json.path("custodian").asString("");
     return new ShareVerdict(
         result, custodian, json.path("given").asInt(0), json.path("needed").asInt(0));

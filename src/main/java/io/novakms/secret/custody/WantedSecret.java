@@ -54,8 +54,7 @@ final class WantedSecret {
   SecretHash hashFor(Purpose purpose) {
     Seen now = seen;
     if (now == null || ticker.nanos() - now.at() >= fresh.toNanos()) {
-      throw new KmsException(
-          Kind.UNAVAILABLE,
+      throw KmsException.unavailable(
           "this node has not compared its secret with the chain: try again later");
     }
     if (now.wanted() != purpose) {

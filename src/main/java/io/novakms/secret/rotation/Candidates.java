@@ -78,8 +78,7 @@ public final class Candidates {
         .map(KeptCandidate::secret)
         .orElseThrow(
             () ->
-                new KmsException(
-                    KmsException.Kind.FORBIDDEN,
+                KmsException.forbidden(
                     "this node is not preparing a rotation with that candidate for the caller"));
   }
 

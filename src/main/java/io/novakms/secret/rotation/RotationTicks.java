@@ -205,8 +205,7 @@ public final class RotationTicks implements PendingRotation {
         throw Rotations.interrupted();
       }
     }
-    throw new KmsException(
-        KmsException.Kind.UNAVAILABLE,
+    throw KmsException.unavailable(
         "this node could not confirm its membership on the chain: see its status, or ask another"
             + " node");
   }

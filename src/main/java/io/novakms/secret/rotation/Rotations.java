@@ -179,7 +179,6 @@ public final class Rotations {
   /** Restores the interrupt, and returns the error for the caller. */
   static KmsException interrupted() {
     Thread.currentThread().interrupt();
-    return new KmsException(
-        KmsException.Kind.UNAVAILABLE, "this node was interrupted during a rotation: try again");
+    return KmsException.unavailable("this node was interrupted during a rotation: try again");
   }
 }
