@@ -2,6 +2,7 @@ package io.novakms.caller;
 
 import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.ChannelRoute;
+import io.novakms.model.Require;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,9 +52,7 @@ public final class ClusterCaller {
    */
   public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
 
-    if (nodes.isEmpty()) {
-      throw new IllegalArgumentException("a cluster must have at least one node");
-    }
+    Require.that(!nodes.isEmpty(), "a cluster must have at least one node");
     this.nodes = List.copyOf(nodes);
     this.check = check;
   }

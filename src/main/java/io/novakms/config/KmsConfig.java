@@ -6,6 +6,7 @@ import io.novakms.model.Custodian;
 import io.novakms.model.HybridPublicKey;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.Require;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
@@ -68,7 +69,7 @@ public record KmsConfig(
   /** Checks that nothing meant for development is in an enclave. */
   public KmsConfig {
     shared = Map.copyOf(shared);
-    Checks.that(
+    Require.that(
         !inEnclave || tee.privateKey().isEmpty() && !auth.devIdentity(),
         "an enclave takes no private key and no development identity from outside");
   }
@@ -117,7 +118,7 @@ public record KmsConfig(
     /** Copies the list, and checks the app's id, which a command may have read from a file. */
     public Chain {
       urls = List.copyOf(urls);
-      Checks.that(!kmsAppId.equals(AppId.CLUSTER), "the KMS's app id must not be 0");
+      Require.that(!kmsAppId.equals(AppId.CLUSTER), "the KMS's app id must not be 0");
     }
 
     /** The contracts, and of the URLs no more than their servers: the rest often is a key. */
@@ -222,10 +223,10 @@ public record KmsConfig(
     /** Checks that names and keys differ, and that the threshold fits; copies the list. */
     public Custody {
       custodians = List.copyOf(custodians);
-      Checks.that(
+      Require.that(
           custodians.isEmpty() ? threshold == 0 : isGroup(custodians),
           "custodians must number " + LEAST + " to " + MOST + ", with names and keys that differ");
-      Checks.that(
+      Require.that(
           custodians.isEmpty() || threshold >= LEAST && threshold <= custodians.size(),
           "the threshold must be from " + LEAST + " to the number of custodians");
     }

@@ -2,6 +2,7 @@ package io.novakms.config;
 
 import static io.novakms.config.InvalidValueException.require;
 
+import io.novakms.model.Require;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +80,7 @@ final class NumberWithUnit {
 
   private static Matcher parts(String text) {
     Matcher parts = FORM.matcher(withoutExponent(text));
-    Checks.that(parts.matches(), "not a number with a unit");
+    Require.that(parts.matches(), "not a number with a unit");
     return parts;
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.config;
 
+import io.novakms.model.Require;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
@@ -20,7 +21,7 @@ public final class SensitiveText {
    *     Optional}
    */
   public SensitiveText(String value) {
-    Checks.that(value != null && !value.isEmpty(), "a secret setting must not be empty");
+    Require.that(value != null && !value.isEmpty(), "a secret setting must not be empty");
     this.value = value;
   }
 

@@ -2,6 +2,7 @@ package io.novakms.config;
 
 import static io.novakms.config.InvalidValueException.require;
 
+import io.novakms.model.Require;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class TypedText {
    */
   public static boolean isOn(String text) {
     String lower = unquoted(text).toLowerCase(Locale.ROOT);
-    Checks.that(ON.contains(lower) || OFF.contains(lower), "neither `true` nor `false`");
+    Require.that(ON.contains(lower) || OFF.contains(lower), "neither `true` nor `false`");
     return ON.contains(lower);
   }
 

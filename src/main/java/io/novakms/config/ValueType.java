@@ -8,6 +8,7 @@ import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.Require;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
@@ -388,6 +389,6 @@ record ValueType<T>(
 
   /** Refuses without a reason: the error says what is allowed. */
   private static void requireAllowed(boolean condition) {
-    Checks.that(condition, "not allowed");
+    Require.that(condition, "not allowed");
   }
 }

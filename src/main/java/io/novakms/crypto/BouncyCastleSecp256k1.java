@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import io.novakms.model.Require;
 import java.math.BigInteger;
 import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -59,17 +60,13 @@ final class BouncyCastleSecp256k1 implements Secp256k1 {
     BigInteger u1 = inverse.multiply(N.subtract(e)).mod(N);
     BigInteger u2 = inverse.multiply(s).mod(N);
     ECPoint key = ECAlgorithms.sumOfTwoMultiplies(CURVE.getG(), u1, point, u2);
-    if (key.isInfinity()) {
-      throw new IllegalArgumentException("no key made this signature");
-    }
+    Require.that(!key.isInfinity(), "no key made this signature");
     return encode(key);
   }
 
   private static BigInteger scalar(byte[] privateKey) {
     BigInteger d = new BigInteger(1, privateKey);
-    if (d.signum() == 0 || d.compareTo(N) >= 0) {
-      throw new IllegalArgumentException("not a private key of secp256k1");
-    }
+    Require.that(d.signum() != 0 && d.compareTo(N) < 0, "not a private key of secp256k1");
     return d;
   }
 

@@ -2,6 +2,7 @@ package io.novakms.crypto;
 
 import static org.bouncycastle.util.Arrays.concatenate;
 
+import io.novakms.model.Require;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -75,9 +76,7 @@ public final class ChannelCipher {
   }
 
   private ChannelKey derive(byte[] salt, byte[] kemSecret, byte[] secret) {
-    if (secret.length != SECRET_BYTES) {
-      throw new IllegalArgumentException("the secret must have " + SECRET_BYTES + " bytes");
-    }
+    Require.that(secret.length == SECRET_BYTES, "the secret must have " + SECRET_BYTES + " bytes");
     byte[] both = concatenate(kemSecret, secret);
     return new ChannelKey(hkdf.expand(hkdf.extract(salt, both), INFO, ChannelKey.BYTES));
   }

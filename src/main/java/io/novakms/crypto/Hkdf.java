@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import io.novakms.model.Require;
 import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -41,9 +42,7 @@ public final class Hkdf {
    * @throws IllegalArgumentException where the length is out of range
    */
   public byte[] expand(SecretKey prk, byte[] info, int length) {
-    if (length < 1 || length > MAX_BYTES) {
-      throw new IllegalArgumentException("HKDF gives 1 to " + MAX_BYTES + " bytes");
-    }
+    Require.that(length >= 1 && length <= MAX_BYTES, "HKDF gives 1 to " + MAX_BYTES + " bytes");
     return hmac.with(prk, mac -> expand(mac, info, length));
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.diagnostics;
 
+import io.novakms.model.Require;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -26,9 +27,7 @@ public final class LogContext {
   private final Optional<RepeatedLines> repeated;
 
   private LogContext(String kind, String name, Optional<RepeatedLines> repeated) {
-    if (!isName(name)) {
-      throw new IllegalArgumentException("not fit for a log");
-    }
+    Require.that(isName(name), "not fit for a log");
     this.text = kind + " " + name;
     this.repeated = repeated;
   }

@@ -1,5 +1,6 @@
 package io.novakms.grant;
 
+import io.novakms.model.Require;
 import io.novakms.model.SecretName;
 import java.util.List;
 import java.util.Locale;
@@ -69,9 +70,7 @@ public record Right(Kind kind, String name, boolean isPrefix) {
   }
 
   private static void requireCoverable(Kind kind, String name) {
-    if (name.contains("*")) {
-      throw new IllegalArgumentException("a name is literal, and only its end may be a '*'");
-    }
+    Require.that(!name.contains("*"), "a name is literal, and only its end may be a '*'");
     if (isReserved(name)) {
       throw new IllegalArgumentException(
           "no right reaches names under "

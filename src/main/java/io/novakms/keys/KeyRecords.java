@@ -4,6 +4,7 @@ import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.StoredValues;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Require;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
@@ -261,10 +262,8 @@ public final class KeyRecords {
       if (next.isEmpty() || Arrays.equals(next.get(), present.orElse(null))) {
         return new LedgerUpdate.Keep<>(present);
       }
-      if (next.get().length > MAX_BYTES) {
-        throw new IllegalArgumentException(
-            "a key record must have at most " + MAX_BYTES + " bytes");
-      }
+      Require.that(
+          next.get().length <= MAX_BYTES, "a key record must have at most " + MAX_BYTES + " bytes");
       byte[] sealed = values.seal(secret.keys().dataKey(LedgerKeys.NAMESPACE), next.get());
       return new LedgerUpdate.Write<>(sealed, next);
     };

@@ -21,14 +21,12 @@ public record AddressBlock(InetAddress network, int prefix) {
 
   /** Checks the prefix, and that no bit beyond it is set. */
   public AddressBlock {
-    if (prefix < 0 || prefix > bits(network)) {
-      throw new IllegalArgumentException(
-          "the prefix length must be from 0 to 32 for IPv4, or to 128 for IPv6");
-    }
-    if (!masked(network, prefix).equals(network)) {
-      throw new IllegalArgumentException(
-          "the address of a block must not have bits beyond its prefix: 10.0.0.0/8, not 10.0.0.1/8");
-    }
+    Require.that(
+        prefix >= 0 && prefix <= bits(network),
+        "the prefix length must be from 0 to 32 for IPv4, or to 128 for IPv6");
+    Require.that(
+        masked(network, prefix).equals(network),
+        "the address of a block must not have bits beyond its prefix: 10.0.0.0/8, not 10.0.0.1/8");
   }
 
   /** The block of {@code prefix} bits that {@code address} lies in. */
@@ -50,9 +48,8 @@ public record AddressBlock(InetAddress network, int prefix) {
     }
     InetAddress address = parseAddress(text.substring(0, slash));
     String length = text.substring(slash + 1);
-    if (!PREFIX.matcher(length).matches()) {
-      throw new IllegalArgumentException("the prefix after the slash must be a number of bits");
-    }
+    Require.that(
+        PREFIX.matcher(length).matches(), "the prefix after the slash must be a number of bits");
     return new AddressBlock(address, Integer.parseInt(length));
   }
 

@@ -17,9 +17,7 @@ public final class Base64Url {
    * @throws IllegalArgumentException if it is null or not Base64url
    */
   public static byte[] decode(String text) {
-    if (text == null) {
-      throw new IllegalArgumentException("Base64url text is missing");
-    }
+    Require.that(text != null, "Base64url text is missing");
     return Base64.getUrlDecoder().decode(text);
   }
 }

@@ -37,9 +37,7 @@ public record Custodian(String name, TeePublicKey publicKey, Optional<HybridPubl
   public Custodian {
     Objects.requireNonNull(publicKey, "a custodian must have a key");
     Objects.requireNonNull(hybridKey, "hybridKey");
-    if (!isName(name)) {
-      throw new IllegalArgumentException("a custodian's name must be " + NAMES);
-    }
+    Require.that(isName(name), "a custodian's name must be " + NAMES);
   }
 
   /** Creates a custodian with a former key. */
@@ -60,9 +58,7 @@ public record Custodian(String name, TeePublicKey publicKey, Optional<HybridPubl
    */
   public static Custodian parse(String text) {
     int equals = text.indexOf('=');
-    if (equals < 0) {
-      throw new IllegalArgumentException("a custodian must be given as NAME=KEY");
-    }
+    Require.that(equals >= 0, "a custodian must be given as NAME=KEY");
     String name = text.substring(0, equals).strip();
     String key = LAYOUT.matcher(text.substring(equals + 1)).replaceAll("");
     return key.startsWith(HYBRID_PREFIX)
@@ -72,9 +68,9 @@ public record Custodian(String name, TeePublicKey publicKey, Optional<HybridPubl
 
   private static Custodian hybrid(String name, byte[] encoded) {
     byte[] keys = Arrays.copyOf(encoded, KEYS_BYTES);
-    if (!Arrays.equals(encoded, withChecksum(keys))) {
-      throw new IllegalArgumentException("a custodian's key is incomplete or was changed");
-    }
+    Require.that(
+        Arrays.equals(encoded, withChecksum(keys)),
+        "a custodian's key is incomplete or was changed");
     return new Custodian(
         name,
         TeePublicKey.of(Arrays.copyOf(keys, TeePublicKey.SEC1_BYTES)),

@@ -34,9 +34,7 @@ public final class Hex {
    *     character that is no hex digit; the message never repeats the text, which may be secret
    */
   public static byte[] decode(String text) {
-    if (text == null) {
-      throw new IllegalArgumentException("hex is missing");
-    }
+    Require.that(text != null, "hex is missing");
     int from = text.startsWith("0x") || text.startsWith("0X") ? 2 : 0;
     if (text.length() % 2 != 0) {
       throw notHex();

@@ -30,9 +30,8 @@ public final class HybridPublicKey {
     // FIPS 203, section 7.2: each three bytes hold two coefficients of 12 bits.
     for (int i = 0; i < COEFFICIENT_BYTES; i += 3) {
       int pair = bytes[i] & 0xff | (bytes[i + 1] & 0xff) << 8 | (bytes[i + 2] & 0xff) << 16;
-      if ((pair & 0xfff) >= MODULUS || pair >> 12 >= MODULUS) {
-        throw new IllegalArgumentException("not an ML-KEM-1024 public key");
-      }
+      Require.that(
+          (pair & 0xfff) < MODULUS && pair >> 12 < MODULUS, "not an ML-KEM-1024 public key");
     }
     return new HybridPublicKey(bytes);
   }
@@ -52,9 +51,7 @@ public final class HybridPublicKey {
    * @throws IllegalArgumentException if the length is wrong, or the point is not on the curve
    */
   public static TeePublicKey pointOf(byte[] encoded) {
-    if (encoded.length != BYTES) {
-      throw new IllegalArgumentException("MLKEM1024-P384 needs " + BYTES + " bytes");
-    }
+    Require.that(encoded.length == BYTES, "MLKEM1024-P384 needs " + BYTES + " bytes");
     return TeePublicKey.of(Arrays.copyOfRange(encoded, BYTES - TeePublicKey.SEC1_BYTES, BYTES));
   }
 

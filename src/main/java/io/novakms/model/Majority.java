@@ -8,9 +8,7 @@ package io.novakms.model;
 public record Majority(int members) {
   /** Checks that there is a member. */
   public Majority {
-    if (members < 1) {
-      throw new IllegalArgumentException("a cluster must have at least one member");
-    }
+    Require.that(members >= 1, "a cluster must have at least one member");
   }
 
   /** The smallest number of members of which any two sets share one. */

@@ -17,11 +17,9 @@ public record Measurement(Pcr pcr0, Pcr pcr1, Pcr pcr2) {
 
   /** Checks that no register is zero. */
   public Measurement {
-    if (pcr0.isZero() || pcr1.isZero() || pcr2.isZero()) {
-      throw new IllegalArgumentException(
-          "PCR 0, 1 or 2 is zero, which means an enclave in debug mode and identifies no "
-              + "image");
-    }
+    Require.that(
+        !pcr0.isZero() && !pcr1.isZero() && !pcr2.isZero(),
+        "PCR 0, 1 or 2 is zero, which means an enclave in debug mode and identifies no image");
   }
 
   /**
@@ -32,9 +30,7 @@ public record Measurement(Pcr pcr0, Pcr pcr1, Pcr pcr2) {
    */
   public static Measurement parse(String text) {
     String digits = text.strip().replaceAll("(^|[\\s:]+)(0[xX])?", "");
-    if (digits.length() != 3 * DIGITS) {
-      throw new IllegalArgumentException("a measurement must be " + TEXT);
-    }
+    Require.that(digits.length() == 3 * DIGITS, "a measurement must be " + TEXT);
     return new Measurement(
         new Pcr(digits.substring(0, DIGITS)),
         new Pcr(digits.substring(DIGITS, 2 * DIGITS)),

@@ -12,9 +12,7 @@ public record PolicyHash(String hex) {
 
   /** Checks the form. */
   public PolicyHash {
-    if (!FORM.matcher(hex).matches()) {
-      throw new IllegalArgumentException("a policy hash must be 64 lower-case hex digits");
-    }
+    Require.that(FORM.matcher(hex).matches(), "a policy hash must be 64 lower-case hex digits");
   }
 
   /** Returns {@code 0x} and the hex digits. */

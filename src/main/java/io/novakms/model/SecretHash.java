@@ -15,9 +15,7 @@ public record SecretHash(String hex) {
   /** Brings {@code hex} to its canonical form and refuses zero. */
   public SecretHash {
     hex = Hex.encode(Hex.decode(hex, BYTES));
-    if (hex.equals(ZERO)) {
-      throw new IllegalArgumentException("a hash of zero means that none is set");
-    }
+    Require.that(!hex.equals(ZERO), "a hash of zero means that none is set");
   }
 
   /** The hash of 32 {@code bytes}. */

@@ -4,6 +4,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SyncMac;
+import io.novakms.model.Require;
 import io.novakms.model.SecretHash;
 
 /**
@@ -15,9 +16,7 @@ public final class VerifiedSecret {
   private final SyncMac syncMac;
 
   VerifiedSecret(MasterSecret secret, SecretHash onChain) {
-    if (!secret.hash().equals(onChain)) {
-      throw new IllegalArgumentException("the secret's hash is not the chain's");
-    }
+    Require.that(secret.hash().equals(onChain), "the secret's hash is not the chain's");
     this.secret = secret;
     this.syncMac = secret.keys().syncMac();
   }

@@ -3,6 +3,7 @@ package io.novakms.tee;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
+import io.novakms.model.Require;
 import java.util.Arrays;
 import org.web3j.crypto.RawTransaction;
 import org.web3j.crypto.Sign;
@@ -44,9 +45,7 @@ final class Eip1559 {
       throw anotherTransaction();
     }
     WalletSignature signature = decodedSignature(raw);
-    if (!signature.hasLowS()) {
-      throw new IllegalArgumentException("s of the signature is in the upper half");
-    }
+    Require.that(signature.hasLowS(), "s of the signature is in the upper half");
     if (!Arrays.equals(raw, raw(transaction, signature))) {
       throw anotherTransaction();
     }

@@ -1,5 +1,7 @@
 package io.novakms.tee;
 
+import io.novakms.model.Require;
+
 /**
  * The encrypted part of an envelope.
  *
@@ -13,8 +15,6 @@ public record EncryptedPayload(byte[] nonce, byte[] ciphertext) {
     if (nonce.length != 12) {
       throw new IllegalArgumentException("the nonce must be 12 bytes, not " + nonce.length);
     }
-    if (ciphertext.length < 16) {
-      throw new IllegalArgumentException("the ciphertext must include a tag of 16 bytes");
-    }
+    Require.that(ciphertext.length >= 16, "the ciphertext must include a tag of 16 bytes");
   }
 }

@@ -6,6 +6,7 @@ import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
+import io.novakms.model.Require;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -117,25 +118,19 @@ public final class PackedBodies {
 
   private static JsonNode decode(ByteBuffer all) {
     int textBytes = ByteBuffer.wrap(take(all, Integer.BYTES)).getInt();
-    if (textBytes > MAX_TEXT_BYTES) {
-      throw new IllegalArgumentException("the text is too long");
-    }
+    Require.that(textBytes <= MAX_TEXT_BYTES, "the text is too long");
     JsonNode body = StrictJson.object(new String(take(all, textBytes), StandardCharsets.UTF_8));
     for (JsonNode parent : body.findParents(VALUE_BYTES)) {
       ObjectNode record = (ObjectNode) parent;
       JsonNode length = record.remove(VALUE_BYTES);
       record.put(VALUE, Hex.encode(take(all, length.isInt() ? length.intValue(0) : -1)));
     }
-    if (all.hasRemaining()) {
-      throw new IllegalArgumentException("bytes follow the last value");
-    }
+    Require.that(!all.hasRemaining(), "bytes follow the last value");
     return body;
   }
 
   private static byte[] take(ByteBuffer from, int length) {
-    if (length < 0 || length > from.remaining()) {
-      throw new IllegalArgumentException("a length exceeds the message");
-    }
+    Require.that(length >= 0 && length <= from.remaining(), "a length exceeds the message");
     byte[] bytes = new byte[length];
     from.get(bytes);
     return bytes;

@@ -2,6 +2,7 @@ package io.novakms.tee;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Sha256;
+import io.novakms.model.Require;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
 
@@ -34,9 +35,7 @@ public final class ReplayGuard {
    * @param capacity how many pairs to remember at least; 1 or more
    */
   public ReplayGuard(CryptoProviders providers, int capacity) {
-    if (capacity < 1) {
-      throw new IllegalArgumentException("a replay guard remembers 1 pair or more");
-    }
+    Require.that(capacity >= 1, "a replay guard remembers 1 pair or more");
     providers.random().nextBytes(key);
     this.capacity = capacity;
   }

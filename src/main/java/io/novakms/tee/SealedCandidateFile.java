@@ -2,6 +2,7 @@ package io.novakms.tee;
 
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.model.Require;
 import io.novakms.tee.SealedSecrets.Candidate;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,9 +88,7 @@ final class SealedCandidateFile {
   }
 
   private static Candidate candidate(byte[] secret, byte[] state) {
-    if (secret == null || state == null) {
-      throw new IllegalArgumentException("an entry of a candidate is missing");
-    }
+    Require.that(secret != null && state != null, "an entry of a candidate is missing");
     return new Candidate(MasterSecret.of(secret), Arrays.copyOf(state, state.length - 1));
   }
 }

@@ -1,6 +1,7 @@
 package io.novakms.tee;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.model.Require;
 import io.novakms.model.SecretHash;
 import java.io.IOException;
 import java.util.List;
@@ -27,9 +28,7 @@ public interface SealedSecrets {
     /** Checks the length of the state. */
     public Candidate {
       Objects.requireNonNull(secret, "secret");
-      if (state.length > MAX_STATE_BYTES) {
-        throw new IllegalArgumentException("a candidate's state must not exceed 64 KiB");
-      }
+      Require.that(state.length <= MAX_STATE_BYTES, "a candidate's state must not exceed 64 KiB");
       state = state.clone();
     }
   }

@@ -2,6 +2,7 @@ package io.novakms.usage;
 
 import io.novakms.keys.KeyRecords;
 import io.novakms.model.AppId;
+import io.novakms.model.Require;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.KeyRecordName;
@@ -29,9 +30,7 @@ record Run(Wallet wallet, String process) {
   /** Reads the result of {@link #toString}, or throws {@link IllegalArgumentException}. */
   static Run parse(String text) {
     String[] parts = text.split("-");
-    if (parts.length != 2) {
-      throw new IllegalArgumentException("a run must have a wallet and a process");
-    }
+    Require.that(parts.length == 2, "a run must have a wallet and a process");
     return new Run(Wallet.parse(parts[0]), parts[1]);
   }
 

@@ -3,6 +3,7 @@ package io.novakms.usage;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Hex;
 import io.novakms.model.PolicyHash;
+import io.novakms.model.Require;
 import io.novakms.usage.UsedName.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -80,9 +81,8 @@ final class UseCodec {
   static AppUse decode(byte[] bytes) {
     AppUse use = new AppUse();
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      if (in.readUnsignedByte() != FORMAT) {
-        throw new IllegalArgumentException("the record of use has the format of a later release");
-      }
+      Require.that(
+          in.readUnsignedByte() == FORMAT, "the record of use has the format of a later release");
       for (int left = in.readUnsignedByte(); left > 0; left--) {
         use.generations.put(in.readUnsignedByte(), in.readInt());
       }
@@ -92,9 +92,7 @@ final class UseCodec {
       for (int left = in.readInt(); left > 0; left--) {
         use.names.put(readName(in), in.readInt());
       }
-      if (in.available() > 0) {
-        throw new IllegalArgumentException("the record of use has bytes after its end");
-      }
+      Require.that(in.available() == 0, "the record of use has bytes after its end");
     } catch (IOException e) {
       throw new IllegalArgumentException("the record of use is malformed", e);
     }

@@ -1,6 +1,7 @@
 package io.novakms.secret.custody;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Require;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
@@ -37,9 +38,7 @@ public record ClusterIdentity(
     Objects.requireNonNull(appRegistry, APP_REGISTRY);
     Objects.requireNonNull(kmsRegistry, KMS_REGISTRY);
     Objects.requireNonNull(secretHash, SECRET_HASH);
-    if (chainId.signum() <= 0) {
-      throw new IllegalArgumentException("a chain id must be positive");
-    }
+    Require.that(chainId.signum() > 0, "a chain id must be positive");
   }
 
   /**

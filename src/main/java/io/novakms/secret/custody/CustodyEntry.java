@@ -8,6 +8,7 @@ import io.novakms.crypto.SecretShare;
 import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
 import io.novakms.model.HybridPublicKey;
+import io.novakms.model.Require;
 import io.novakms.model.TeePublicKey;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,15 +38,13 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
     Objects.requireNonNull(custodian, "a share must have a custodian");
     Objects.requireNonNull(sealed, SEALED);
     commitment = Hex.encode(Hex.decode(commitment, SecretShare.COMMITMENT_BYTES));
-    if (sealed.ciphertext().length != SecretShare.BYTES + Aes256Gcm.TAG_BYTES) {
-      throw new IllegalArgumentException("a sealed share must have 48 bytes of data");
-    }
+    Require.that(
+        sealed.ciphertext().length == SecretShare.BYTES + Aes256Gcm.TAG_BYTES,
+        "a sealed share must have 48 bytes of data");
     if (custodian.hybridKey().isPresent() != sealed instanceof HybridBox) {
       throw new IllegalArgumentException("a share must be sealed in the form of its key");
     }
-    if (index < 1 || index > SecretShare.MAX_INDEX) {
-      throw new IllegalArgumentException("an index must be from 1 to 255");
-    }
+    Require.that(index >= 1 && index <= SecretShare.MAX_INDEX, "an index must be from 1 to 255");
   }
 
   /** Whether {@code share} is the one that was sealed here. */

@@ -9,6 +9,7 @@ import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
+import io.novakms.model.Require;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.Tee;
@@ -70,15 +71,15 @@ public record CustodyFile(
     encryptedSecret = encryptedSecret.map(CustodyFile::checkedCiphertext);
     createdAt = Instant.ofEpochMilli(createdAt.toEpochMilli());
     signature = Hex.encodePrefixed(Hex.decode(signature, WalletSignature.BYTES));
-    require(
+    Require.that(
         threshold >= SecretSharing.LEAST_THRESHOLD
             && threshold <= entries.size()
             && entries.size() <= MAX_ENTRIES,
         "2 <= threshold <= custodians <= 64");
     for (int i = 0; i < entries.size(); i++) {
-      require(entries.get(i).index() == i + 1, "the indices must count from 1");
+      Require.that(entries.get(i).index() == i + 1, "the indices must count from 1");
     }
-    require(
+    Require.that(
         KmsConfig.Custody.isGroup(entries.stream().map(CustodyEntry::custodian).toList()),
         "two custodians must not have the same name or key");
   }
@@ -86,7 +87,7 @@ public record CustodyFile(
   private static String checkedCiphertext(String hex) {
     byte[] ciphertext = Hex.decode(hex);
     int length = ciphertext.length - SecretSharing.Encrypted.OVERHEAD;
-    require(
+    Require.that(
         length > MasterSecret.BYTES && MasterSecret.isValidLength(length),
         "the encrypted secret must have 2 to 64 generations");
     return Hex.encode(ciphertext);
@@ -184,11 +185,5 @@ public record CustodyFile(
     ArrayNode custodians = json.putArray(CUSTODIANS);
     entries.forEach(entry -> entry.writeTo(custodians.addObject()));
     return json;
-  }
-
-  private static void require(boolean condition, String rule) {
-    if (!condition) {
-      throw new IllegalArgumentException(rule);
-    }
   }
 }
