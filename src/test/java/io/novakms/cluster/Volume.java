@@ -39,9 +39,13 @@ record Volume(Path directory) implements AutoCloseable {
     run("mount -o remount,abort \"$1\"");
   }
 
-  /** Mounts the volume anew and read-only, which needs its files to be closed. */
+  /**
+   * Mounts the volume anew and read-only, which needs its files to be closed. It mounts a copy,
+   * because a mount namespace of another test may keep the aborted file system alive.
+   */
   void mountReadOnly() throws IOException {
-    run("umount \"$1\"; mount -o loop \"$1.img\" \"$1\"; mount -o remount,ro \"$1\"");
+    run("umount \"$1\"; cp \"$1.img\" \"$1.new\"; mv \"$1.new\" \"$1.img\"");
+    run("mount -o loop \"$1.img\" \"$1\"; mount -o remount,ro \"$1\"");
   }
 
   void allowWrites() throws IOException {
