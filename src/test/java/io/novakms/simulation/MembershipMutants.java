@@ -31,7 +31,7 @@ public final class MembershipMutants implements Callable<String> {
             "a read needs a majority of only one membership",
             "sync/read/Poll.java",
             "quorum.isReached(members, others.size() + 1)",
-            "areMany(members)"),
+            "2 * members.size() > others.size() + 1"),
         mutant(
             "the memberships in a response are ignored",
             "sync/membership/MembershipGossip.java",

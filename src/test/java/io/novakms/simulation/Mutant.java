@@ -69,7 +69,7 @@ record Mutant(String name, List<Edit> edits) {
             "a deletion is not passed on",
             "store/Namespace.java",
             "store(held, tombstone, null, forgetMs, log);",
-            "forget(held);"),
+            "forget(held, log);"),
         new Mutant(
             "what replaces a record is not passed on",
             "store/Namespace.java",

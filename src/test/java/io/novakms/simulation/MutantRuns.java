@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -85,19 +86,9 @@ public final class MutantRuns {
 
   private static boolean isFound(
       Mutant mutant, Path directory, Class<? extends Callable<String>> search) throws Exception {
-    List<String> files = new ArrayList<>();
-    for (Mutant.Edit edit : mutant.edits()) {
-      String source = mutated(edit);
-      if (source.isEmpty()) {
-        return report(mutant, false, "the text that it replaces is not there once");
-      }
-      Path file = directory.resolve("io/novakms").resolve(edit.file());
-      Files.createDirectories(file.getParent());
-      Files.writeString(file, source);
-      files.add(file.toString());
-    }
-    if (!isCompiled(files, directory)) {
-      return report(mutant, false, "it does not compile");
+    Optional<String> problem = compile(mutant, directory);
+    if (problem.isPresent()) {
+      return report(mutant, false, problem.get());
     }
     try (Mutated classes = new Mutated(directory)) {
       Thread.currentThread().setContextClassLoader(classes);
@@ -105,6 +96,22 @@ public final class MutantRuns {
       String found = (String) ((Callable<?>) run).call();
       return report(mutant, !found.isEmpty(), found.isEmpty() ? "by no seed" : found);
     }
+  }
+
+  /** Compiles the classes of {@code mutant} into {@code directory}, or says why that fails. */
+  static Optional<String> compile(Mutant mutant, Path directory) throws IOException {
+    List<String> files = new ArrayList<>();
+    for (Mutant.Edit edit : mutant.edits()) {
+      String source = mutated(edit);
+      if (source.isEmpty()) {
+        return Optional.of("the text that it replaces is not there once");
+      }
+      Path file = directory.resolve("io/novakms").resolve(edit.file());
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, source);
+      files.add(file.toString());
+    }
+    return isCompiled(files, directory) ? Optional.empty() : Optional.of("it does not compile");
   }
 
   private static boolean isCompiled(List<String> files, Path directory) {
