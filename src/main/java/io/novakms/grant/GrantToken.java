@@ -1,6 +1,5 @@
 package io.novakms.grant;
 
-
 import io.novakms.crypto.Sha256;
 
 /**

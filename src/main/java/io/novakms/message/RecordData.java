@@ -3,6 +3,7 @@ package io.novakms.message;
 import io.novakms.crypto.LenientJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
+import io.novakms.model.Parsing;
 import io.novakms.store.Change;
 import java.util.Collection;
 import java.util.HashMap;
@@ -83,11 +84,7 @@ public record RecordData(JsonNode json) {
 
   /** The app whose id is the name {@code text}; empty where that is none. */
   public static Optional<AppId> app(String text) {
-    try {
-      return Optional.of(AppId.parse(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return Parsing.attempt(() -> AppId.parse(text));
   }
 
   /** {@code changes} as they are sent. */

@@ -2,8 +2,8 @@ package io.novakms.peer;
 
 import io.novakms.crypto.LenientJson;
 import io.novakms.handover.SecretAccess;
-import io.novakms.model.Attempt;
 import io.novakms.model.Measurement;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import java.util.EnumSet;
 import java.util.List;
@@ -114,8 +114,7 @@ public record PeerDetails(
   }
 
   private static Optional<Measurement> image(JsonNode json) {
-    return json.stringValueOpt()
-        .flatMap(text -> Attempt.of(() -> Measurement.parse(text)).result());
+    return json.stringValueOpt().flatMap(text -> Parsing.attempt(() -> Measurement.parse(text)));
   }
 
   private static OptionalLong number(JsonNode json) {

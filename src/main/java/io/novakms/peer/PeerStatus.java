@@ -1,6 +1,6 @@
 package io.novakms.peer;
 
-import io.novakms.model.Attempt;
+import io.novakms.model.Parsing;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
@@ -151,7 +151,7 @@ public record PeerStatus(
   }
 
   static Optional<Wallet> wallet(String text) {
-    return Attempt.of(() -> Wallet.parse(text)).result();
+    return Parsing.attempt(() -> Wallet.parse(text));
   }
 
   /** A short word or number of a plain alphabet: untrusted input that is copied into answers. */

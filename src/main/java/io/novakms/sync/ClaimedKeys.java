@@ -54,7 +54,7 @@ public interface ClaimedKeys {
    * @return the result of each write, in the same order. It fails with UNAVAILABLE if the write is
    *     not decided in time, or another write took its place: it may survive
    */
-  List<Attempt<Settled>> settleAll(List<Unsettled> writes);
+  List<Attempt<Replicated>> settleAll(List<Unsettled> writes);
 
   /**
    * A plain write that a claim has to decide.
@@ -67,11 +67,12 @@ public interface ClaimedKeys {
       AppId app, DataRecord record, EarlierSeals earlier, WriteConcern concern, long askedAt) {}
 
   /**
-   * A plain write that was decided.
+   * A plain write that enough members hold.
    *
-   * @param replicas how many members hold it
+   * @param record what was stored
+   * @param replicas how many members are known to hold it, this node included
    */
-  record Settled(DataRecord record, int replicas) {}
+  record Replicated(DataRecord record, int replicas) {}
 
   /**
    * Whether a proposal for a key waits here that may have been decided: only {@link #read} can say

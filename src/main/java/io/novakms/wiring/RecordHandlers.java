@@ -8,6 +8,7 @@ import io.novakms.message.MembershipReport;
 import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
+import io.novakms.message.SnapshotRequest;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.quorum.CatchUp;
 import io.novakms.store.BatchLimit;
@@ -17,7 +18,7 @@ import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.Claims;
-import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.legacy.SnapshotHandler;
 import io.novakms.sync.lookup.LookupHandler;
 import io.novakms.sync.repair.RepairHandler;
 import io.novakms.sync.snapshot.LockPageHandler;
@@ -62,8 +63,7 @@ final class RecordHandlers {
         new SnapshotPageHandler(feed, settings, pull::isComplete, catchUp));
     all.put(
         RepairRequest.TYPE,
-        new RepairHandler(
-            replication.repaired, feed, settings, replication.repair::equal, catchUp));
+        new RepairHandler(replication.repaired, feed, settings, replication.repair, catchUp));
     all.put(
         LockPage.TYPE,
         new LockPageHandler(
@@ -73,7 +73,8 @@ final class RecordHandlers {
             batch,
             () -> storage.journal.filter(journal -> journal.status().isEmpty()).isPresent(),
             () -> node.gate.snapshot().closed().map(Unavailable::reason)));
-    all.putAll(LegacyMembers.handlers(feed, onePiece, pull::isComplete, store.clock()));
+    all.put(
+        SnapshotRequest.TYPE, new SnapshotHandler(feed, onePiece, pull::isComplete, store.clock()));
     all.put(MembershipReport.TYPE, quorum.change::answer);
     this.byType = Collections.unmodifiableMap(all);
   }

@@ -22,7 +22,7 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
-import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.legacy.SnapshotHandler;
 import io.novakms.sync.snapshot.SnapshotPageHandler;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.NoRotation;
@@ -69,12 +69,11 @@ class SyncMessagesTest {
                       Optional.empty()),
                   () -> true),
               SnapshotRequest.TYPE,
-              LegacyMembers.handlers(
-                      node.store.feed(),
-                      node.config.sync().maxPayloadBytes(),
-                      hash -> true,
-                      node.clock)
-                  .get(SnapshotRequest.TYPE),
+              new SnapshotHandler(
+                  node.store.feed(),
+                  node.config.sync().maxPayloadBytes(),
+                  hash -> true,
+                  node.clock),
               SnapshotPageRequest.TYPE,
               new SnapshotPageHandler(
                   node.store.feed(), node.config.sync(), hash -> true, node.catchUp),

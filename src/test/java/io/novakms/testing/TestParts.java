@@ -17,6 +17,7 @@ import io.novakms.peer.ClusterClock;
 import io.novakms.peer.PeerClocks;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.store.DataRecord;
+import io.novakms.sync.ClaimedKeys.Replicated;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Write;
 import io.novakms.transport.CapsuleHttp;
@@ -92,7 +93,7 @@ public final class TestParts {
   }
 
   /** Replicates a batch of one write, and throws its failure. */
-  public static Optional<ReplicatedWrites.Replicated> write(
+  public static Optional<Replicated> write(
       ReplicatedWrites writes,
       AppId app,
       String key,

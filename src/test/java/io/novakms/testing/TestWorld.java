@@ -28,7 +28,7 @@ import io.novakms.store.ChangeFeed;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
-import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.legacy.SnapshotHandler;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
@@ -147,7 +147,7 @@ public final class TestWorld extends OfflineWorld {
    */
   void giveSnapshotsOf(ChangeFeed feed, KmsConfig config) {
     long most = Payload.onePiece(config.sync().maxPayloadBytes(), config.inEnclave());
-    snapshots = LegacyMembers.handlers(feed, most, hash -> true, clock()).get(SnapshotRequest.TYPE);
+    snapshots = new SnapshotHandler(feed, most, hash -> true, clock());
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.novakms.http.api;
 
 import io.novakms.message.RecordKey;
 import io.novakms.store.DataRecord;
+import io.novakms.sync.ClaimedKeys.Replicated;
 import io.novakms.sync.claim.ConditionalWrite;
 import io.novakms.sync.claim.Outcome;
 import io.novakms.sync.push.ReplicatedWrites;
-import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.sync.read.FreshReads;
 import java.util.Optional;
 import java.util.function.Function;

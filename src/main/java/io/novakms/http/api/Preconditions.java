@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-
 import io.novakms.crypto.Sha256;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;

@@ -24,7 +24,6 @@ import io.novakms.sync.claim.KeyTurns.Turn;
 import io.novakms.sync.claim.Operation.Decided;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.ReplicatedWrites;
-import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -259,14 +258,14 @@ public final class ConditionalWrites implements ClaimedKeys {
   }
 
   @Override
-  public List<Attempt<Settled>> settleAll(List<Unsettled> all) {
+  public List<Attempt<Replicated>> settleAll(List<Unsettled> all) {
     requireAble();
     VerifiedSecret secret =
         claims.secret().orElseThrow(() -> lost("the master secret is not verified yet"));
     return run(secret, all.stream().map(write -> Attempt.of(() -> settling(write))).toList());
   }
 
-  private Job<Settled> settling(Unsettled write) {
+  private Job<Replicated> settling(Unsettled write) {
     DataRecord record = write.record();
     ChangeFunction change = new ChangeFunction.Replace(record, write.earlier());
     Turn turn = new Turn(new RecordKey(write.app(), record.key()), change, write.askedAt());
@@ -274,12 +273,12 @@ public final class ConditionalWrites implements ClaimedKeys {
         turn, write.concern(), true, (decided, replicas) -> settled(record, decided, replicas));
   }
 
-  private Settled settled(DataRecord record, Decided decided, int replicas) {
+  private Replicated settled(DataRecord record, Decided decided, int replicas) {
     if (decided.result() instanceof Written) {
       // It may have been replaced by one that had seen it.
       Optional<DataRecord> stored =
           decided.record().filter(now -> now.valueVersion().equals(record.valueVersion()));
-      return new Settled(stored.orElse(record), replicas);
+      return new Replicated(stored.orElse(record), replicas);
     }
     throw lost("another write came in between; this one may have been replaced by it");
   }

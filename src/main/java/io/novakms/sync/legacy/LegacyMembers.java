@@ -1,8 +1,6 @@
 package io.novakms.sync.legacy;
 
-import io.novakms.message.SnapshotRequest;
 import io.novakms.model.AppId;
-import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
@@ -11,21 +9,16 @@ import io.novakms.peer.Probe;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Members;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
 import io.novakms.sync.NativeMembers;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.SyncHandler;
 import io.novakms.sync.push.DeltaPush;
-import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -63,18 +56,6 @@ public final class LegacyMembers {
     this.scheduler = context.scheduler();
     this.pull =
         new LegacyPull(context, intake, health::confirmed, openings, store::values, push::deliver);
-  }
-
-  /**
-   * The handlers of the requests that only legacy members send, by type.
-   *
-   * @param maxPayloadBytes how long the envelope of an answer may be
-   * @param isComplete whether this node has all data itself under that secret
-   */
-  public static Map<String, SyncHandler> handlers(
-      ChangeFeed feed, long maxPayloadBytes, Predicate<SecretHash> isComplete, Clock clock) {
-    return Map.of(
-        SnapshotRequest.TYPE, new SnapshotHandler(feed, maxPayloadBytes, isComplete, clock));
   }
 
   /** Tells the members of a tick apart, before anything depends on it. */

@@ -42,7 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param isComplete whether this node has all data itself under that secret
  * @param clock says what has expired
  */
-record SnapshotHandler(
+public record SnapshotHandler(
     ChangeFeed feed, long maxPayloadBytes, Predicate<SecretHash> isComplete, Clock clock)
     implements SyncHandler {
   /** How many records are read at once. */

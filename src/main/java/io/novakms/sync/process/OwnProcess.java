@@ -6,6 +6,7 @@ import io.novakms.journal.NodeJournal;
 import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.NotReady;
+import io.novakms.model.Parsing;
 import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
@@ -164,13 +165,8 @@ public final class OwnProcess {
   }
 
   private Optional<URI> usable(String registered) {
-    try {
-      return Optional.of(parts.urls().check(registered));
-    } catch (IllegalArgumentException e) {
-      // The list of peers reports a malformed URL, and a private one must not be contacted.
-
-      return Optional.empty();
-    }
+    // The list of peers reports a malformed URL, and a private one must not be contacted.
+    return Parsing.attempt(() -> parts.urls().check(registered));
   }
 
   private void probe(URI address, VerifiedSecret secret) {

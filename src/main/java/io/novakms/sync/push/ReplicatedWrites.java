@@ -12,6 +12,7 @@ import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.ClaimedKeys;
+import io.novakms.sync.ClaimedKeys.Replicated;
 import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.Payload;
 import io.novakms.sync.WaitingRequests;
@@ -46,14 +47,6 @@ public final class ReplicatedWrites {
   final Optional<ClaimedKeys> claimed;
 
   private final BatchQueue batches;
-
-  /**
-   * A write that enough members hold.
-   *
-   * @param record what was stored
-   * @param replicas how many members are known to hold it, this node included
-   */
-  public record Replicated(DataRecord record, int replicas) {}
 
   /**
    * A write to perform.

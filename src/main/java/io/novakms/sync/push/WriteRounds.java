@@ -9,7 +9,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.store.LedgerKeys;
 import io.novakms.sync.ClaimedKeys;
-import io.novakms.sync.push.ReplicatedWrites.Replicated;
+import io.novakms.sync.ClaimedKeys.Replicated;
 import io.novakms.sync.push.ReplicatedWrites.Write;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ final class WriteRounds {
     if (writes.isEmpty()) {
       return;
     }
-    Attempt<List<Attempt<ClaimedKeys.Settled>>> results =
+    Attempt<List<Attempt<Replicated>>> results =
         Attempt.of(
             () ->
                 node.claimed
@@ -132,7 +132,7 @@ final class WriteRounds {
                     .settleAll(writes.stream().map(Started::unsettled).toList()));
     for (int i = 0; i < writes.size(); i++) {
       int index = i;
-      Supplier<ClaimedKeys.Settled> result = () -> results.get().get(index).get();
+      Supplier<Replicated> result = () -> results.get().get(index).get();
       Started write = writes.get(i);
       write.finish(Attempt.of(() -> Optional.of(write.settled(result))));
     }
@@ -304,10 +304,9 @@ final class WriteRounds {
           deadlines.askedAt());
     }
 
-    Replicated settled(Supplier<ClaimedKeys.Settled> result) {
+    Replicated settled(Supplier<Replicated> result) {
       try {
-        ClaimedKeys.Settled settled = result.get();
-        return new Replicated(settled.record(), settled.replicas());
+        return result.get();
       } catch (KmsException e) {
         if (e.code().equals(NOT_REPLICATED)) {
           throw e;

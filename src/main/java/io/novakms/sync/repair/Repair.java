@@ -107,7 +107,7 @@ public final class Repair {
    *
    * @param isCaughtUp whether the peer has caught up
    */
-  public synchronized void equal(Wallet peer, long head, boolean isCaughtUp) {
+  synchronized void equal(Wallet peer, long head, boolean isCaughtUp) {
     PeerRepair state = peers.get(peer);
     if (state != null) {
       long now = ticker.nanos();

@@ -9,7 +9,6 @@ import io.novakms.message.RepairResponse.Comparison;
 import io.novakms.message.RepairResponse.Exchange;
 import io.novakms.message.TransferJson;
 import io.novakms.model.KmsException;
-import io.novakms.model.Wallet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
 import io.novakms.store.BatchLimit;
@@ -37,28 +36,16 @@ import tools.jackson.databind.node.ObjectNode;
  * @param received where records of peers go
  * @param settings how large an answer may be
  * @param feed what changed here
- * @param equal is notified of each peer that turned out to hold the same
+ * @param repair is notified of each peer that turned out to hold the same
  * @param catchUp whether this node has caught up
  */
 public record RepairHandler(
     ReceivedRecords received,
     ChangeFeed feed,
     KmsConfig.Sync settings,
-    Equal equal,
+    Repair repair,
     CatchUp catchUp)
     implements SyncHandler {
-
-  /** Is notified of comparisons that found nothing. */
-  @FunctionalInterface
-  public interface Equal {
-    /**
-     * A peer holds the same as this node.
-     *
-     * @param head up to where in this node's feed
-     * @param isCaughtUp whether the peer has caught up
-     */
-    void found(Wallet peer, long head, boolean isCaughtUp);
-  }
 
   @Override
   public ObjectNode answer(SyncRequest request) {
@@ -115,7 +102,7 @@ public record RepairHandler(
     if (isEqual) {
       received.transfers.incoming.release(request.caller());
       // A sender that has caught up has no need to tell its incarnation.
-      equal.found(request.caller(), head, theirs.view().isEmpty());
+      repair.equal(request.caller(), head, theirs.view().isEmpty());
       theirs
           .view()
           .map(view -> new MemoryState(view, false, RepairRequest.isFromDebtor(request.inner())))

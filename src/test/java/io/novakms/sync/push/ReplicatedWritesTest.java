@@ -15,6 +15,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.Stamping;
 import io.novakms.store.TestStores;
+import io.novakms.sync.ClaimedKeys.Replicated;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -189,7 +190,7 @@ class ReplicatedWritesTest {
                 stored
                     .delete(APP, "k", Stamping.ANY)
                     .or(() -> stored.deleteAgain(APP, "k", Stamping.ANY)))
-        .map(ReplicatedWrites.Replicated::replicas);
+        .map(Replicated::replicas);
   }
 
   private int write(String key) {
