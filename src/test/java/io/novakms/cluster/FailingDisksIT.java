@@ -238,6 +238,8 @@ class FailingDisksIT {
 
   @Test
   void oneBitAtEachNodeLosesNoValueAndNeedsOneConsent() throws IOException {
+    // Damage in a journal's last write would look like a torn tail.
+    nodes.forEach(FailingDisksIT::awaitWrites);
     nodes.forEach(node -> node.process().kill());
     for (DevnetNode node : nodes) {
       flipBit(node, 1 + nodes.indexOf(node));
