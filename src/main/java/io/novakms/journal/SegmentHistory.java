@@ -205,13 +205,22 @@ final class SegmentHistory {
     for (long number = last - 1; number > released; number--) {
       if (!numbers.contains(number)) {
         if (numbers.lower(number) == null) {
-          gap = Optional.of(missing(number));
+          gap = Optional.of(missingAtBeginning(number));
           return;
         }
         throw missing(number);
       }
       check(number);
     }
+  }
+
+  /** A doubtful tail may hide the frame that released the segment, which then can't be put back. */
+  private DamagedException missingAtBeginning(long number) {
+    String what = "the last write is damaged, and may have released " + files.name(number);
+    boolean isDoubtful = end.kind() == SegmentEnd.Kind.UNFINISHED && end.isCut();
+    return isDoubtful
+        ? new DamagedException(files.name(last), end.offset(), what)
+        : missing(number);
   }
 
   private DamagedException missing(long number) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.store.DataRecord;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -95,6 +96,49 @@ class CompactorTest {
     disk.failsAt(2, new Random(1));
     journal.maintain(current, 1000, Long.MAX_VALUE);
     assertThat(journal.status().state()).isEqualTo(JournalStatus.State.FAILED);
+  }
+
+  /** A journal that lacks a file can't be salvaged, and this file can't be put back. */
+  @Test
+  void damageInALastWriteThatReleasedASegmentIsNotTakenForAMissingFile() {
+    crashAfterARelease();
+    String last = lastWrittenSegment();
+    int release = Forgery.frames(disk.content(last)).getLast();
+    disk.flip(last, release + Frame.HEAD_BYTES);
+
+    assertThatThrownBy(() -> Fixtures.open(disk, executor, 2))
+        .cause()
+        .isExactlyInstanceOf(DamagedException.class)
+        .hasMessageContaining(last + " at byte " + release);
+  }
+
+  @Test
+  void oldestSegmentThatIsMissingBesideAnIntactLastWriteIsReportedAsMissing() throws IOException {
+    crashAfterARelease();
+    String oldest = disk.segments().getFirst();
+    disk.delete(oldest);
+
+    assertThatThrownBy(() -> Fixtures.open(disk, executor, 2))
+        .cause()
+        .isInstanceOf(MissingSegmentException.class)
+        .hasMessageContaining(oldest);
+  }
+
+  private void crashAfterARelease() {
+    String oldest = disk.segments().getFirst();
+    for (int i = 0; i < RECORDS && disk.segments().contains(oldest); i++) {
+      executor.runAll();
+      journal.maintain(current, 1, Long.MAX_VALUE);
+    }
+    assertThat(disk.segments()).doesNotContain(oldest);
+    disk.processEnds();
+  }
+
+  private String lastWrittenSegment() {
+    return disk.segments().stream()
+        .filter(name -> !Forgery.frames(disk.content(name)).isEmpty())
+        .toList()
+        .getLast();
   }
 
   private void clean(long bytes) {
