@@ -214,13 +214,15 @@ final class SegmentHistory {
     }
   }
 
-  /** A doubtful tail may hide the frame that released the segment, which then can't be put back. */
+  /** A doubtful tail may hide the release of one segment, which then can't be put back. */
   private DamagedException missingAtBeginning(long number) {
-    String what = "the last write is damaged, and may have released " + files.name(number);
     boolean isDoubtful = end.kind() == SegmentEnd.Kind.UNFINISHED && end.isCut();
-    return isDoubtful
-        ? new DamagedException(files.name(last), end.offset(), what)
-        : missing(number);
+    // The previous release may have been in the missing segment.
+    if (!isDoubtful || released != 0 && released != number - 1) {
+      return missing(number);
+    }
+    String what = "the last write is damaged. It may have released the missing file ";
+    return new DamagedException(files.name(last), end.offset(), what + files.name(number));
   }
 
   private DamagedException missing(long number) {

@@ -124,14 +124,33 @@ class CompactorTest {
         .hasMessageContaining(oldest);
   }
 
+  @Test
+  void damagedLastWriteExplainsOnlyTheSegmentAfterTheLastRelease() throws IOException {
+    releaseOldestSegment();
+    crashAfterARelease();
+    String last = lastWrittenSegment();
+    disk.flip(last, Forgery.frames(disk.content(last)).getLast() + Frame.HEAD_BYTES);
+    assertThatThrownBy(() -> Fixtures.open(disk, executor, 2))
+        .hasCauseExactlyInstanceOf(DamagedException.class);
+
+    disk.delete(disk.segments().getFirst());
+
+    assertThatThrownBy(() -> Fixtures.open(disk, executor, 2))
+        .hasCauseInstanceOf(MissingSegmentException.class);
+  }
+
   private void crashAfterARelease() {
+    releaseOldestSegment();
+    disk.processEnds();
+  }
+
+  private void releaseOldestSegment() {
     String oldest = disk.segments().getFirst();
     for (int i = 0; i < RECORDS && disk.segments().contains(oldest); i++) {
       executor.runAll();
       journal.maintain(current, 1, Long.MAX_VALUE);
     }
     assertThat(disk.segments()).doesNotContain(oldest);
-    disk.processEnds();
   }
 
   private String lastWrittenSegment() {
