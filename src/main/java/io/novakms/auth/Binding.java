@@ -43,8 +43,7 @@ public record Binding(String method, String route, String request, Optional<Gran
    * @param signature the caller's signature exactly as sent; empty for a development identity
    */
   public static Binding of(String method, String route, String signature) {
-    String request = Sha256.hexOf(signature);
-    return new Binding(method, route, request, Optional.empty());
+    return new Binding(method, route, Sha256.hexOf(signature), Optional.empty());
   }
 
   /**

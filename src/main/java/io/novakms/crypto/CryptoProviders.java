@@ -187,12 +187,15 @@ public final class CryptoProviders {
     }
   }
 
+  private static CryptoProviders withJdk() {
+    return new CryptoProviders(
+        Optional.empty(),
+        firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
+        new SecureRandom());
+  }
+
   private static final class QuickToLoad {
-    static final CryptoProviders INSTANCE =
-        new CryptoProviders(
-            Optional.empty(),
-            firstThatLoads("secp256k1", () -> LibSecp256k1.load(), BouncyCastleSecp256k1::new),
-            new SecureRandom());
+    static final CryptoProviders INSTANCE = withJdk();
   }
 
   /** Loaded on first use, once: a library can be loaded once by one class loader. */

@@ -1,6 +1,7 @@
 package io.novakms.message;
 
 import io.novakms.crypto.LenientJson;
+import io.novakms.model.Parsing;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
@@ -91,11 +92,9 @@ final class IncarnationViewJson {
   }
 
   private static void add(Map<Wallet, Long> known, String wallet, long incarnation) {
-    try {
-      known.merge(Wallet.parse(wallet), incarnation, Math::max);
-    } catch (IllegalArgumentException e) {
-      // Not the name of a member: nothing follows from it.
-    }
+    // Nothing follows from an entry that names no member.
+    Parsing.attempt(() -> Wallet.parse(wallet))
+        .ifPresent(member -> known.merge(member, incarnation, Math::max));
   }
 
   private static boolean isIncarnation(JsonNode incarnation) {

@@ -94,7 +94,7 @@ final class PolicyCheckCommand extends Subcommand {
       lines.add(test(policy, signable(), json));
     }
     output().result(json, lines);
-    boolean isAllowed = request == null || json.required("allowed").booleanValue();
+    boolean isAllowed = request == null || json.path("allowed").booleanValue(false);
     return ExitCode.okIf(isAllowed && (!isStrict || warnings.isEmpty()));
   }
 

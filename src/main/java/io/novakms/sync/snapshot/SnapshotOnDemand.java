@@ -92,7 +92,7 @@ public final class SnapshotOnDemand {
     try {
       Duration left = Duration.ofNanos(end - context.ticker().nanos());
       boolean isAnswered = context.scheduler().succeedsWithin(answer, left);
-      return isAnswered ? Optional.of(answer.join()) : Optional.empty();
+      return isAnswered ? Optional.of(answer.getNow(null)) : Optional.empty();
     } finally {
       answer.cancel(true);
     }
