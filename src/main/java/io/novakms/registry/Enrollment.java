@@ -59,12 +59,16 @@ public record Enrollment(BigInteger createdAt, Label name, Optional<Label> first
   }
 
   /**
-   * Returns whether this is another app than the one that had its id as {@code former}. A new time
-   * alone is an import into another registry, and a new name alone is a renaming.
+   * Returns whether this is another app than the one that had its id as {@code former}: two of the
+   * three facts differ. A new time alone is an import into another registry, and a new name alone
+   * is a renaming. An equal time proves nothing, because a chain that goes back can repeat it.
    */
   public boolean replaces(Enrollment former) {
     boolean hasOtherVersion =
         former.firstVersion.isPresent() && !former.firstVersion.equals(firstVersion);
-    return !createdAt.equals(former.createdAt) && (!name.equals(former.name) || hasOtherVersion);
+    boolean hasOtherName = !name.equals(former.name);
+    return createdAt.equals(former.createdAt)
+        ? hasOtherName && hasOtherVersion
+        : hasOtherName || hasOtherVersion;
   }
 }

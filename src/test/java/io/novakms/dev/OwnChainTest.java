@@ -25,6 +25,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -156,14 +157,21 @@ class OwnChainTest {
     RpcClient rpc = new RpcClient(anvil.url());
     audit = new AuditLines();
     String copy = rpc.call("evm_snapshot").asString();
+    // A revert also turns back anvil's clock, so both apps can be created in the same second.
+    long second = Instant.now().plusSeconds(60).getEpochSecond();
+    rpc.call("evm_setNextBlockTimestamp", second);
     registry("enroll", "shop", "--new-app");
     addInstance(2, "shop");
     String key = asApp(0, "shop", "derive", "database");
     until(0, "secret", "set", "token", "--app", 2);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> audit.events().toString(), events -> events.contains("app 2, created at"));
 
     rpc.call("evm_revert", copy);
     // A node accepts a chain that is longer than the one it saw without a delay.
     rpc.call("anvil_mine", 10);
+    rpc.call("evm_setNextBlockTimestamp", second);
     registry("enroll", "blog", "--new-app");
     addInstance(2, "blog");
 
@@ -188,8 +196,10 @@ class OwnChainTest {
     assertThat(shell.run(accept).ok().out()).contains("needs no consent");
     assertThat(audit.events())
         .map(event -> event.path("event").asString() + " " + event.path("detail").asString())
-        .anyMatch(event -> event.startsWith("app.recorded app 2,"))
-        .anyMatch(event -> event.matches("admin.accept_app app 2, .* replaces the one .*"));
+        .contains(
+            "app.recorded app 2, created at " + second,
+            "admin.accept_app app 2, created at %d, replaces the one created at %d"
+                .formatted(second, second));
   }
 
   @Test

@@ -92,6 +92,27 @@ class AppIdsTest {
     assertThat(derive(first).code()).isEqualTo(REASSIGNED);
   }
 
+  /** A chain that goes back can repeat its blocks' times. */
+  @Test
+  void appOfTheSameSecondWithAnotherNameAndFirstVersionIsRefused() {
+    key(first);
+
+    chain.measure(APP, 1);
+    show("blog", 100);
+
+    assertThat(nodes).extracting(node -> derive(node).code()).containsOnly(REASSIGNED);
+  }
+
+  @Test
+  void appWhoseFirstVersionWasLostAndEnrolledAnewNeedsNoConsent() {
+    String key = key(first);
+
+    chain.measure(APP, 1);
+    cluster.pass(NOTICE);
+
+    assertThat(key(first)).isEqualTo(key);
+  }
+
   @Test
   void renamingHandoverAndMoveNeedNoConsentOneAfterTheOther() {
     String key = key(first);
