@@ -221,7 +221,7 @@ final class SegmentHistory {
     if (!isDoubtful || released != 0 && released != number - 1) {
       return missing(number);
     }
-    String what = "the last write is damaged. It may have released the missing file ";
+    String what = "the last write is damaged. It may have deleted the missing file ";
     return new DamagedException(files.name(last), end.offset(), what + files.name(number));
   }
 

@@ -77,6 +77,30 @@ class SalvageSafeguardsTest extends ThreeValues {
   }
 
   @Test
+  void journalWhoseDamagedLastWriteHadDeletedASegmentIsSalvaged() {
+    String oldest = disk.segments().getFirst();
+    for (int i = 0; i < 1_000 && disk.segments().contains(oldest); i++) {
+      node.putDurably("busy", "value " + i);
+      node.pass(5);
+    }
+    disk.processEnds();
+    String last =
+        disk.segments().stream()
+            .filter(name -> !Forgery.frames(disk.content(name)).isEmpty())
+            .toList()
+            .getLast();
+    disk.flip(last, Forgery.frames(disk.content(last)).getLast() + Frame.HEAD_BYTES);
+    start();
+    assertThat(node.missing().orElseThrow().toString())
+        .contains("may have deleted the missing file " + oldest);
+    assertWithheld();
+
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(node.values()).containsAllEntriesOf(VALUES).containsKey("busy");
+  }
+
+  @Test
   void journalThatReplacedADiscardedOneNeedsNoConsent() {
     restartWithDamage(DamageRemedy.REPLACE);
 
