@@ -38,6 +38,7 @@ import io.novakms.testing.TestNode;
 import io.novakms.testing.TestParts;
 import io.novakms.testing.TestServerProducers;
 import io.novakms.testing.TestSettings;
+import io.novakms.testing.TestTransport;
 import io.novakms.testing.TestWorld;
 import io.novakms.testing.UtcClock;
 import io.novakms.wiring.NodeGraph;
@@ -106,6 +107,7 @@ class PayaraMicroIT
             ScriptedPeers.Answers.class,
             TestControl.class,
             TestNode.class,
+            TestTransport.class,
             ManualTime.class,
             FailingTee.class,
             ForwardingTee.class,
