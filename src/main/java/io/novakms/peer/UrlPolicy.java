@@ -2,6 +2,7 @@ package io.novakms.peer;
 
 import io.novakms.config.TypedUrl;
 import io.novakms.model.AddressBlock;
+import io.novakms.model.Require;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.URI;
@@ -47,15 +48,15 @@ public record UrlPolicy(boolean inEnclave, boolean allowPrivateAddresses) {
    *     repeat the URL, which is its operator's text
    */
   public URI check(String url) {
-    require(url != null && !url.isBlank(), "there is no URL");
-    require(url.length() <= MAX_LENGTH, "it is longer than " + MAX_LENGTH + " characters");
+    Require.that(url != null && !url.isBlank(), "there is no URL");
+    Require.that(url.length() <= MAX_LENGTH, "it is longer than " + MAX_LENGTH + " characters");
     URI uri = TypedUrl.parseOfWeb(url);
-    require(
+    Require.that(
         uri.toString().chars().allMatch(c -> c > ' ' && c < 0x7f),
         "it has a character that is not allowed in a URL");
     String scheme = uri.getScheme();
-    require(!inEnclave || scheme.equals("https"), "it must start with https:// in an enclave");
-    require(uri.getRawQuery() == null, "it must not have a query");
+    Require.that(!inEnclave || scheme.equals("https"), "it must start with https:// in an enclave");
+    Require.that(uri.getRawQuery() == null, "it must not have a query");
     return URI.create(
         scheme + "://" + host(TypedUrl.host(uri)) + port(TypedUrl.port(uri), scheme) + path(uri));
   }
@@ -94,7 +95,7 @@ public record UrlPolicy(boolean inEnclave, boolean allowPrivateAddresses) {
       checkLiteral(host, literal.get());
       return host;
     }
-    require(!NUMBER.matcher(host).matches(), "its host is neither a name nor an IP address");
+    Require.that(!NUMBER.matcher(host).matches(), "its host is neither a name nor an IP address");
     if (!allowPrivateAddresses && LOCALHOST.matcher(host).matches()) {
       throw new PrivateHostException("a loopback name");
     }
@@ -104,7 +105,7 @@ public record UrlPolicy(boolean inEnclave, boolean allowPrivateAddresses) {
   private void checkLiteral(String host, InetAddress address) {
     if (host.startsWith("[") && !allowPrivateAddresses) {
       // A name server may answer with such a form; a registered URL has no reason to.
-      require(
+      Require.that(
           !(address instanceof Inet4Address) && !AddressRules.isNat64(address),
           "its host is an IPv4 address in IPv6 form");
     }
@@ -120,13 +121,7 @@ public record UrlPolicy(boolean inEnclave, boolean allowPrivateAddresses) {
 
   private static String path(URI uri) {
     String path = uri.normalize().getRawPath();
-    require(!(path + "/").contains("/../"), "its path must not leave the root with '..'");
+    Require.that(!(path + "/").contains("/../"), "its path must not leave the root with '..'");
     return path.replaceFirst("/+$", "");
-  }
-
-  private static void require(boolean ok, String otherwise) {
-    if (!ok) {
-      throw new IllegalArgumentException(otherwise);
-    }
   }
 }

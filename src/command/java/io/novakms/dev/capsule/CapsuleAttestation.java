@@ -1,8 +1,8 @@
 package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.object;
-import static io.novakms.dev.capsule.CapsuleJson.require;
 
+import io.novakms.model.Require;
 import io.novakms.model.TeePublicKey;
 import io.novakms.tee.TeeIdentity;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ public record CapsuleAttestation(
     if (request.isArray() && request.size() == FIELDS) {
       return document(nonce(request.get(0)), publicKey(request.get(1)), userData(request.get(2)));
     }
-    require(request.isObject(), "a JSON object is needed");
+    Require.that(request.isObject(), "a JSON object is needed");
     return document(
         nonce(request.path("nonce")),
         publicKey(request.path("public_key")),
@@ -60,13 +60,13 @@ public record CapsuleAttestation(
     if (isAbsent(pem)) {
       return identity.publicKey().spki();
     }
-    require(pem.isString(), "public_key must be PEM");
+    Require.that(pem.isString(), "public_key must be PEM");
     String base64 = pem.stringValue(null).replaceAll("-----[A-Z ]+-----", "").strip();
     return TeePublicKey.of(Base64.getMimeDecoder().decode(base64)).sec1();
   }
 
   private byte[] userData(JsonNode asked) {
-    require(isAbsent(asked) || asked.isObject(), "user_data must be an object");
+    Require.that(isAbsent(asked) || asked.isObject(), "user_data must be an object");
     ObjectNode userData = asked.isObject() ? asked.asObject().deepCopy() : object();
     userData.put("eth_addr", identity.wallet().address());
     return userData.toString().getBytes(StandardCharsets.UTF_8);
@@ -76,11 +76,11 @@ public record CapsuleAttestation(
     if (isAbsent(nonce)) {
       return null;
     }
-    require(nonce.isString(), "nonce must be Base64");
+    Require.that(nonce.isString(), "nonce must be Base64");
     byte[] bytes = Base64.getDecoder().decode(nonce.stringValue(null));
     // Unlike the JDK's decoder, the runtime's requires the padding.
     boolean isPadded = Base64.getEncoder().encodeToString(bytes).equals(nonce.stringValue(null));
-    require(isPadded, "nonce must be Base64 with padding");
+    Require.that(isPadded, "nonce must be Base64 with padding");
     return bytes;
   }
 

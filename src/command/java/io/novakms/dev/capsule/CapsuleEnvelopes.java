@@ -1,7 +1,6 @@
 package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.object;
-import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 import static io.novakms.dev.capsule.CapsuleJson.utf8;
 
@@ -11,6 +10,7 @@ import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Hex;
 import io.novakms.model.Parsing;
+import io.novakms.model.Require;
 import io.novakms.model.TeePublicKey;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -120,7 +120,7 @@ final class CapsuleEnvelopes {
 
   private static TeePublicKey client(JsonNode request) {
     byte[] key = Hex.decode(text(request, "client_public_key"));
-    require(
+    Require.that(
         key.length == TeePublicKey.SPKI_BYTES,
         "client_public_key must be a DER SubjectPublicKeyInfo of 120 bytes, not " + key.length);
     return TeePublicKey.of(key);

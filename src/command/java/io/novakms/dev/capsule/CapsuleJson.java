@@ -1,5 +1,6 @@
 package io.novakms.dev.capsule;
 
+import io.novakms.model.Require;
 import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -9,20 +10,13 @@ import tools.jackson.databind.node.ObjectNode;
 final class CapsuleJson {
   private CapsuleJson() {}
 
-  /** Refuses the request with the message {@code problem}, unless {@code condition} holds. */
-  static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new IllegalArgumentException(problem);
-    }
-  }
-
   /** Returns the text in {@code field}, which is required. */
   static String text(JsonNode json, String field) {
-    require(json.has(field), "missing field `" + field + "`");
+    Require.that(json.has(field), "missing field `" + field + "`");
     String text = json.get(field).stringValue(null);
-    require(text != null, field + " must be a string");
+    Require.that(text != null, field + " must be a string");
     boolean isWellFormed = StandardCharsets.UTF_8.newEncoder().canEncode(text);
-    require(isWellFormed, field + " holds half of a surrogate pair");
+    Require.that(isWellFormed, field + " holds half of a surrogate pair");
     return text;
   }
 
@@ -32,7 +26,7 @@ final class CapsuleJson {
     if (number.isMissingNode()) {
       return otherwise;
     }
-    require(
+    Require.that(
         number.isIntegralNumber() && number.canConvertToLong() && number.longValue(0) >= 0,
         field + " must be a whole number that is not negative");
     return number.longValue(0);

@@ -2,7 +2,6 @@ package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.number;
 import static io.novakms.dev.capsule.CapsuleJson.object;
-import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 
 import io.novakms.caller.CallException;
@@ -13,6 +12,7 @@ import io.novakms.caller.Transport;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.model.KmsException;
+import io.novakms.model.Require;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -105,7 +105,7 @@ final class CapsuleKms {
   private Response derive(JsonNode request) {
     String path = filled(request, "path");
     boolean isReserved = path.strip().startsWith(RESERVED_PATHS);
-    require(!isReserved, "KMS derive path is reserved and cannot be requested by app");
+    Require.that(!isReserved, "KMS derive path is reserved and cannot be requested by app");
     ObjectNode body =
         object()
             .put("path", path)
@@ -182,7 +182,7 @@ final class CapsuleKms {
     String text = text(request, field);
     // Clients recognize a refusal by these words.
     String subject = field.equals("path") ? "KMS derive " : "KMS KV ";
-    require(!text.isBlank(), subject + field + " cannot be empty");
+    Require.that(!text.isBlank(), subject + field + " cannot be empty");
     return text;
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.number;
 import static io.novakms.dev.capsule.CapsuleJson.object;
-import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 import static io.novakms.dev.capsule.CapsuleJson.utf8;
 
@@ -10,6 +9,7 @@ import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.disk.DurableFiles;
 import io.novakms.model.Hex;
 import io.novakms.model.Parsing;
+import io.novakms.model.Require;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -76,7 +76,7 @@ final class CapsuleStorage {
   }
 
   private synchronized Response respond(Operation operation, byte[] body) {
-    require(directory != null, "S3 storage not configured");
+    Require.that(directory != null, "S3 storage not configured");
     try {
       return operation.apply(CapsuleServer.parse(body));
     } catch (IOException e) {
@@ -135,7 +135,7 @@ final class CapsuleStorage {
 
   private static String key(JsonNode request) {
     String key = relative(text(request, "key"));
-    require(
+    Require.that(
         utf8(key).length <= MAX_KEY_BYTES,
         "S3 error: a key has at most " + MAX_KEY_BYTES + " bytes");
     return key;
@@ -143,7 +143,7 @@ final class CapsuleStorage {
 
   private static String relative(String key) {
     boolean escapes = key.contains("..") || key.startsWith("/");
-    require(!escapes, "Invalid key: path traversal or absolute path not allowed");
+    Require.that(!escapes, "Invalid key: path traversal or absolute path not allowed");
     return key;
   }
 

@@ -1,8 +1,8 @@
 package io.novakms.dev.capsule;
 
-import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 
+import io.novakms.model.Require;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ record CapsuleTransaction(List<RlpType> fields) {
 
   private static CapsuleTransaction structured(JsonNode json) {
     RlpString chainId = number(json, "chain_id");
-    require(chainId.getBytes().length > 0, "chain_id cannot be zero");
+    Require.that(chainId.getBytes().length > 0, "chain_id cannot be zero");
     RlpString empty = RlpString.create(new byte[0]);
     return new CapsuleTransaction(
         List.of(
@@ -81,19 +81,19 @@ record CapsuleTransaction(List<RlpType> fields) {
   private static RlpType access(JsonNode entry) {
     List<RlpType> keys = new ArrayList<>();
     for (JsonNode key : array(entry, "storage_keys")) {
-      require(key.isString(), "storage_keys must contain strings");
+      Require.that(key.isString(), "storage_keys must contain strings");
       keys.add(sized(key.stringValue(null), "storage key", WORD_BYTES));
     }
     return new RlpList(sized(text(entry, "address"), "address", ADDRESS_BYTES), new RlpList(keys));
   }
 
   private static CapsuleTransaction raw(byte[] bytes) {
-    require(bytes.length > 0, "raw payload is empty");
-    require(bytes[0] == TYPE, "raw payload must start with 0x02");
+    Require.that(bytes.length > 0, "raw payload is empty");
+    Require.that(bytes[0] == TYPE, "raw payload must start with 0x02");
     List<RlpType> body = decode(Arrays.copyOfRange(bytes, 1, bytes.length));
     List<RlpType> fields =
         items(body.isEmpty() ? null : body.get(0), "typed transaction body is not an RLP list");
-    require(
+    Require.that(
         fields.size() == FIELDS, "expected 9 fields in EIP-1559 payload, found " + fields.size());
     fields.subList(0, ACCESS_LIST).forEach(CapsuleTransaction::length);
     if (length(fields.get(TO)) > 0) {
@@ -102,12 +102,12 @@ record CapsuleTransaction(List<RlpType> fields) {
     for (RlpType entry : items(fields.get(ACCESS_LIST), "access list must be an RLP list")) {
       String problem = "access list entry must contain address and keys";
       List<RlpType> pair = items(entry, problem);
-      require(pair.size() == 2, problem);
+      Require.that(pair.size() == 2, problem);
       requireLength(pair.get(0), ADDRESS_BYTES);
       items(pair.get(1), "storage keys must be encoded as a list")
           .forEach(key -> requireLength(key, WORD_BYTES));
     }
-    require(encode(fields).length >= bytes.length, "raw payload has bytes after its RLP list");
+    Require.that(encode(fields).length >= bytes.length, "raw payload has bytes after its RLP list");
     return new CapsuleTransaction(fields);
   }
 
@@ -121,21 +121,21 @@ record CapsuleTransaction(List<RlpType> fields) {
   }
 
   private static List<RlpType> items(RlpType item, String problem) {
-    require(item instanceof RlpList, problem);
+    Require.that(item instanceof RlpList, problem);
     return ((RlpList) item).getValues();
   }
 
   private static int length(RlpType item) {
-    require(item instanceof RlpString, "expected RLP data, found a list");
+    Require.that(item instanceof RlpString, "expected RLP data, found a list");
     return ((RlpString) item).getBytes().length;
   }
 
   private static void requireLength(RlpType item, int bytes) {
-    require(length(item) == bytes, "expected " + bytes + " bytes, found " + length(item));
+    Require.that(length(item) == bytes, "expected " + bytes + " bytes, found " + length(item));
   }
 
   private static List<JsonNode> array(JsonNode json, String field) {
-    require(!json.has(field) || json.get(field).isArray(), field + " must be an array");
+    Require.that(!json.has(field) || json.get(field).isArray(), field + " must be an array");
     return json.path(field).valueStream().toList();
   }
 
@@ -145,7 +145,8 @@ record CapsuleTransaction(List<RlpType> fields) {
 
   private static RlpString sized(String text, String what, int length) {
     byte[] bytes = hex(text);
-    require(bytes.length == length, what + " must be " + length + " bytes, found " + bytes.length);
+    Require.that(
+        bytes.length == length, what + " must be " + length + " bytes, found " + bytes.length);
     return RlpString.create(bytes);
   }
 

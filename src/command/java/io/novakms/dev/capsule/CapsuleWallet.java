@@ -1,13 +1,13 @@
 package io.novakms.dev.capsule;
 
 import static io.novakms.dev.capsule.CapsuleJson.object;
-import static io.novakms.dev.capsule.CapsuleJson.require;
 import static io.novakms.dev.capsule.CapsuleJson.text;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
+import io.novakms.model.Require;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ record CapsuleWallet(Credentials wallet) {
   /** Signs the {@code message} of a request by EIP-191. */
   Signed sign(JsonNode request) {
     String message = text(request, "message");
-    require(!message.isEmpty(), "Message cannot be empty");
+    Require.that(!message.isEmpty(), "Message cannot be empty");
     byte[] hash = Sign.getEthereumMessageHash(message.getBytes(StandardCharsets.UTF_8));
     return new Signed(
         answer().put("signature", signature(hash).hex()),
@@ -107,7 +107,8 @@ record CapsuleWallet(Credentials wallet) {
 
   private static boolean wantsAttestation(JsonNode request) {
     JsonNode flag = request.path("include_attestation");
-    require(flag.isMissingNode() || flag.isBoolean(), "include_attestation must be true or false");
+    Require.that(
+        flag.isMissingNode() || flag.isBoolean(), "include_attestation must be true or false");
     return flag.asBoolean(false);
   }
 }

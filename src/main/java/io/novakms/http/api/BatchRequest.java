@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -17,6 +19,9 @@ import tools.jackson.databind.JsonNode;
  * its own fields, and fails on its own.
  */
 record BatchRequest(List<Entry> entries) {
+  private static final Map<String, BatchOperation> OPERATIONS =
+      Stream.of(BatchOperation.values()).collect(Collectors.toMap(Word::word, op -> op));
+
   /**
    * One operation.
    *
@@ -53,8 +58,7 @@ record BatchRequest(List<Entry> entries) {
     }
     List<Entry> entries = new ArrayList<>();
     for (JsonNode entry : operations) {
-      BatchOperation operation =
-          Word.find(BatchOperation.values(), entry.path("op").asString("")).orElse(null);
+      BatchOperation operation = OPERATIONS.get(entry.path("op").asString(""));
       if (operation == null) {
         throw badRequest(
             position(entries.size())
