@@ -218,11 +218,11 @@ final class SegmentHistory {
   private DamagedException missingAtBeginning(long number) {
     boolean isDoubtful = end.kind() == SegmentEnd.Kind.UNFINISHED && end.isCut();
     // The previous release may have been in the missing segment.
-    if (!isDoubtful || released != 0 && released != number - 1) {
+    if (!isDoubtful || gap.isPresent() || released != 0 && released != number - 1) {
       return missing(number);
     }
-    String what = "the last write is damaged. It may have deleted the missing file ";
-    return new DamagedException(files.name(last), end.offset(), what + files.name(number));
+    String what = "the last write is damaged, and may have deleted %s. If not, put that file back";
+    return new DamagedException(files.name(last), end.offset(), what.formatted(files.name(number)));
   }
 
   private DamagedException missing(long number) {

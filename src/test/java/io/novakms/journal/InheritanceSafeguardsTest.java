@@ -331,6 +331,28 @@ class InheritanceSafeguardsTest {
     assertThat(node.tick(OLD).isEmpty()).isEqualTo(opens);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, true"})
+  void damagedLastWriteDoesNotExplainASegmentOfAnotherJournal(int secondAge, boolean isSalvageable)
+      throws IOException {
+    writeIncarnation(Fixtures.WALLET, 4, true);
+    writeIncarnation(Fixtures.WALLET, secondAge, true);
+    Journal last = write(Fixtures.WALLET, OLD);
+    last.append(new IncarnationMark(hoursAgo(2), true, Map.of(), hoursAgo(2)));
+    last.append(Fixtures.APP, record("last", 2));
+    disk.processEnds();
+    String name =
+        files(Fixtures.WALLET).stream()
+            .filter(file -> !Forgery.frames(disk.content(file)).isEmpty())
+            .toList()
+            .getLast();
+    disk.flip(name, Forgery.frames(disk.content(name)).getLast() + Frame.HEAD_BYTES);
+    disk.delete(files(Fixtures.WALLET).getFirst());
+
+    assertThat(node.tick(OLD)).isPresent();
+    assertThat(node.journal.canBeSalvaged()).isEqualTo(isSalvageable);
+  }
+
   @Test
   void failureDuringTheReplayKeepsTheNodeClosed() {
     write(FORMER, OLD, record("key", 0)).close();

@@ -91,8 +91,7 @@ class SalvageSafeguardsTest extends ThreeValues {
             .getLast();
     disk.flip(last, Forgery.frames(disk.content(last)).getLast() + Frame.HEAD_BYTES);
     start();
-    assertThat(node.missing().orElseThrow().toString())
-        .contains("may have deleted the missing file " + oldest);
+    assertThat(node.missing().orElseThrow().toString()).contains("may have deleted " + oldest);
     assertWithheld();
 
     openWith(DamageRemedy.SALVAGE);
