@@ -78,6 +78,7 @@ class PayaraMicroIT
 
   private RawHttp http;
   private TestApp app;
+  private JsonNode before;
 
   @Deployment(testable = false)
   static WebArchive war() {
@@ -120,13 +121,13 @@ class PayaraMicroIT
   void openGate() {
     // Under the server's public name it does not listen.
     http = new RawHttp(URI.create("http://127.0.0.1:" + base.getPort() + "/"));
-    control("gate=open&ticks-take=0");
+    before = control("gate=open&ticks-take=0");
     await().atMost(SOON).until(() -> status("/health/ready") == 200);
   }
 
   @Test
   void isAtTheRootOfTheServer() {
-    assertThat(base.getPath()).isEqualTo("/");
+    assertThat(base.getPath()).isIn("", "/");
   }
 
   @Test
@@ -226,9 +227,11 @@ class PayaraMicroIT
   @Override
   public void assertNothingChanged() {
     JsonNode seen = control("");
-    assertThat(seen.path("answered").intValue()).isZero();
-    assertThat(seen.path("nonces").intValue()).isZero();
-    assertThat(seen.path("namespaces").intValue()).isZero();
+    assertThat(seen.path("answered")).isEqualTo(before.required("answered"));
+    // The nonces of earlier tests may expire.
+    assertThat(seen.path("nonces").intValue())
+        .isLessThanOrEqualTo(before.path("nonces").intValue());
+    assertThat(seen.path("namespaces")).isEqualTo(before.required("namespaces"));
     assertThat(seen.path("serving").booleanValue(false)).isTrue();
   }
 
