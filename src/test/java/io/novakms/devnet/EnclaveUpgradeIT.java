@@ -17,11 +17,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three enclaves of the previous release move to this one, one at a time and without a drain. */
+/**
+ * Three enclaves of the previous release move to a signed image of this one, one at a time and
+ * without a drain.
+ */
 @Tag("long")
 class EnclaveUpgradeIT {
-  private static final EnclaveImage FORMER = EnclaveImage.named("former");
-  private static final EnclaveImage NEXT = EnclaveImage.named("next");
+  private static final EnclaveImage FORMER = EnclaveImage.named("former").signedBy("releases");
+  private static final EnclaveImage NEXT = EnclaveImage.named("next").signedBy("releases");
 
   private final List<DevnetNode> members = new ArrayList<>();
   private final List<String> written = new ArrayList<>();
@@ -30,8 +33,8 @@ class EnclaveUpgradeIT {
   private byte[] key;
 
   @Test
-  void keysAndValuesSurviveWithoutConsent() {
-    Image old = new Image(Release.previous(), FORMER, Map.of());
+  void keysAndValuesSurviveWithoutCustodians() {
+    Image old = new Image(Release.previous(), FORMER, Map.of("KMS_PEER_SIGNER", NEXT.pcr8().hex()));
     Image next =
         new Image(
             Release.present(),
