@@ -53,6 +53,7 @@ final class ReleaseFiles {
           "clients/python/README.md",
           "clients/python/conformance.py",
           "clients/python/examples/customers.py",
+          "clients/python/examples/kubernetes_grants.py",
           "clients/typescript/README.md",
           "docs",
           "server-config",
